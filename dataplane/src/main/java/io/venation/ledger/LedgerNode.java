@@ -368,7 +368,7 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         clusters.offer(epoch, frame.entry(), length);
     }
 
-    /** Returns the epochs that this node knows. */
+    /** Returns the epochs that this node knows. Any thread. */
     public EpochHistory history() {
         return protocol.history();
     }

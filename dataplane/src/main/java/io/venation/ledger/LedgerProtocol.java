@@ -75,7 +75,7 @@ public final class LedgerProtocol implements Protocol {
     private final Map<Digest, Long> ignored = new HashMap<>();
 
     private final EpochHistory founding;
-    private EpochHistory history;
+    private volatile EpochHistory history;
     /** The latest certified state, or null. */
     private Head latest;
     /** The latest state whose frames are on the disk of this node, or null. */
@@ -117,7 +117,7 @@ public final class LedgerProtocol implements Protocol {
         this.listener = listener;
     }
 
-    /** Returns the epochs that this node knows. */
+    /** Returns the epochs that this node knows. Any thread. */
     public EpochHistory history() {
         return history;
     }

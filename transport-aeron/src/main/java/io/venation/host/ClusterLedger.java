@@ -103,8 +103,6 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
     private volatile boolean isClosed;
     /** See {@link #leader}. */
     private volatile Digest leader;
-    /** See {@link #isProtected}. */
-    private volatile List<Digest> protectedNodes = List.of();
     /** See {@link #plannedChanges}. */
     private volatile List<PlannedChange> changes = List.of();
     /** Only the thread of the ledger uses this field and the next ones. */
@@ -261,18 +259,17 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
             }
         });
         changes = changes();
-        final Epoch latest = node.history().latest();
-        protectedNodes = latest.trust() == Epoch.Trust.NOBODY ? latest.members() : List.of();
     }
 
     /** Returns whether the members of the ledger do not trust each other, as far as this node knows. */
     boolean trustsNobody() {
-        return !protectedNodes.isEmpty();
+        return node.history().latest().trust() == Epoch.Trust.NOBODY;
     }
 
     /** Returns whether a node is one of these members. Other nodes must not remove it from the network. */
     boolean isProtected(final Digest id) {
-        return protectedNodes.contains(id);
+        final Epoch latest = node.history().latest();
+        return latest.trust() == Epoch.Trust.NOBODY && latest.members().contains(id);
     }
 
     /** Returns the nodes that have sent invalid messages, and what was wrong. */

@@ -86,6 +86,7 @@ final class StrangersLedgerTest {
             while (node.ledger().epoch().trust() == Epoch.Trust.MEMBERS) {
                 Thread.sleep(5);
             }
+            assertTrue(node.isProtected(nodes.getLast().id().digest()), "as soon as the node knows the epoch");
         }
         return port;
     }
