@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * start:  multiply the rate by 2.5 each round trip, until more sending brings no more arrivals
  * drain:  send less for a round trip, so that the queue of the line becomes empty
  * follow: send at the highest arrival rate of the last rounds; now and then send a quarter more for a round,
- *         and a quarter less in the next one
+ *         and a quarter less in the next one; while all of it arrives without a queue, take ever larger steps
  * </pre>
  *
  * <p>A round takes a round trip, so what was sent in one round arrives in the next.
@@ -30,6 +30,11 @@ final class LineRate {
     private static final double DRAIN_GAIN = 0.5;
     private static final double MORE_GAIN = 1.25;
     private static final double LESS_GAIN = 0.75;
+    /**
+     * Drains a long queue. The highest arrival rate is a little above that of the line, so a queue grows and delays each repair.
+     * The stream uses this gain only while its arrivals keep their rate. If they fall, other streams fill the queue.
+     */
+    private static final double QUEUE_GAIN = 0.95;
     /** Between two attempts to send more are 4 to 11 rounds. Streams that share a line must not attempt it together. */
     private static final int STEADY_ROUNDS = 4;
 
@@ -41,12 +46,22 @@ final class LineRate {
      */
     private static final double CROWDED_SHARE = 0.97;
 
+    /** The rate falls to no less than this share in one round, because one of the ends may only have paused. */
+    private static final double LEAST_KEPT_SHARE = 0.7;
+
     /** By so much the usual share becomes lower in a round. */
     private static final double FORGOTTEN_SHARE = 0.001;
 
+    /** A round trip that is longer by this share indicates a queue. */
+    private static final double QUEUE_SHARE = 0.125;
+
+    private static final double LONG_QUEUE_SHARE = 0.25;
     private static final long SHORTEST_QUEUE_NS = TimeUnit.MILLISECONDS.toNanos(3);
     /** The stream goes on sending more if the last round with more has brought this much more. */
     private static final double GROWTH = 1.12;
+
+    /** If the arrivals have grown by this share of the last gain, and the line has no queue, the next gain is larger. */
+    private static final double ROOM_SHARE = 0.92;
 
     /** A round counts as busy if it used this share of its budget. */
     private static final double BUSY_SHARE = 0.7;
@@ -69,6 +84,8 @@ final class LineRate {
     private static final double CATCH_UP_GAIN = 2;
 
     private static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(8);
+    /** A busy stream sends the data of this time together, because that takes fewer system calls. */
+    private static final long BATCH_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** A sealed frame must not wait if the line was idle. */
     private static final int LEAST_BURST = 16 * 1024;
 
@@ -89,6 +106,9 @@ final class LineRate {
     private double budget = LEAST_BURST;
     /** Bytes that it may send at once. */
     private double burst = LEAST_BURST;
+
+    /** Whether the stream has sent nothing of a full burst: it has no data, or its window is closed. */
+    private boolean isBurstUnused;
 
     private long budgetNs;
 
@@ -115,6 +135,9 @@ final class LineRate {
     private int steadyRounds;
 
     private boolean hasSentMore;
+    /** Gain of the last round in which the stream has sent more. */
+    private double moreGain = MORE_GAIN;
+
     private long random;
 
     // the last reports
@@ -151,19 +174,26 @@ final class LineRate {
         final double added = (nowNs - budgetNs) * rate;
         budgetNs = nowNs;
         roundBudget += added;
+        final double burstLimit = Math.max(LEAST_BURST, rate * BURST_NS);
+        if (isBurstUnused) { // the stream has not waited for the processor, so there is nothing to catch up
+            budget = Math.min(budget, burstLimit);
+        }
         budget = Math.min(budget + added, Math.max(LEAST_BURST, rate * CATCH_UP_NS));
-        burst = Math.min(burst + CATCH_UP_GAIN * added, Math.max(LEAST_BURST, rate * BURST_NS));
-        return (int) Math.min(budget, burst);
+        burst = Math.min(burst + CATCH_UP_GAIN * added, burstLimit);
+        isBurstUnused = burst == burstLimit;
+        final double allowed = Math.min(budget, burst);
+        return allowed < rate * BATCH_NS ? 0 : (int) allowed;
     }
 
     /** Records that the stream has sent bytes, new ones or repairs. */
     void onSent(final int length) {
         budget -= length;
         burst -= length;
+        isBurstUnused = false;
         roundBytes += length;
     }
 
-    /** Returns how many bytes may be on their way: twice what the line holds without a queue. */
+    /** Returns how many bytes of packets may be on their way: twice what the line holds without a queue. */
     long windowLength() {
         return (long) (2 * Math.max(bandwidth, FIRST_RATE / 2) * (roundTripNs + SHORTEST_ROUND_NS)) + 4 * LEAST_BURST;
     }
@@ -252,10 +282,10 @@ final class LineRate {
                 : 0;
         roundArrivedBytes = arrivedBytes[newest];
         roundArrivedNs = arrivedNs[newest];
-        final boolean isGrowing = roundRate > GROWTH * bandwidth;
+        final double growth = roundRate / bandwidth;
         final double share = sentRate == 0 ? 0 : Math.min(1, averageRate / sentRate);
         usualShare = Math.max(share, usualShare - FORGOTTEN_SHARE);
-        final boolean hasQueue = lastRoundTripNs - roundTripNs > Math.max(roundTripNs / 8, SHORTEST_QUEUE_NS);
+        final boolean hasQueue = hasQueue(QUEUE_SHARE);
         final boolean isCrowded = hasQueue && share < CROWDED_SHARE * usualShare;
         fullRounds = sentBytes > 4 * LEAST_BURST && share < FULL_SHARE ? fullRounds + 1 : 0;
         // Without a queue, the receiver may only have been late to read what has arrived.
@@ -263,7 +293,7 @@ final class LineRate {
         // If the application had too little to send in the last round, little arrives in this one.
         if (isBusy && wasBusy && (phase == Phase.START ? isFull : isCrowded)) {
             Arrays.fill(rates, 0); // what arrived before does not fit on the line any more
-            roundRate = averageRate;
+            roundRate = Math.max(averageRate, LEAST_KEPT_SHARE * bandwidth);
         }
         if (isBusy || roundRate > bandwidth) { // else the application had less to send than the line carries
             rates[round++ % MEMORY_ROUNDS] = roundRate;
@@ -275,9 +305,14 @@ final class LineRate {
         wasBusy = isBusy;
         sentBytes = roundBytes;
         sentRate = (double) roundBytes / (nowNs - roundNs);
-        final double gain = nextGain(isGrowing, isFull);
+        final double gain = nextGain(growth, isFull, averageRate >= CROWDED_SHARE * bandwidth);
         rate = Math.min(limit, Math.max(gain * bandwidth, phase == Phase.START ? FIRST_RATE : LEAST_RATE));
         beginRound(nowNs);
+    }
+
+    /** Returns whether the last round trip was longer than the shortest one by more than this share of it. */
+    private boolean hasQueue(final double share) {
+        return lastRoundTripNs - roundTripNs > Math.max(share * roundTripNs, SHORTEST_QUEUE_NS);
     }
 
     private void beginRound(final long nowNs) {
@@ -287,7 +322,7 @@ final class LineRate {
         roundRate = 0;
     }
 
-    private double nextGain(final boolean isGrowing, final boolean isFull) {
+    private double nextGain(final double growth, final boolean isFull, final boolean keepsRate) {
         switch (phase) {
             case START -> {
                 phase = isFull ? Phase.DRAIN : Phase.START;
@@ -299,18 +334,23 @@ final class LineRate {
                 return 1;
             }
             default -> {
-                if (isGrowing || steadyRounds == 0) {
+                if (growth > GROWTH || steadyRounds == 0) {
                     random ^= random << 13; // xorshift
                     random ^= random >>> 7;
                     random ^= random << 17;
                     steadyRounds = 1 + STEADY_ROUNDS + (int) (random & 7);
                     hasSentMore = true;
-                    return MORE_GAIN;
+                    final boolean hasRoom = !hasQueue(QUEUE_SHARE) && growth > ROOM_SHARE * moreGain;
+                    moreGain = hasRoom ? Math.min(START_GAIN, moreGain * MORE_GAIN) : MORE_GAIN;
+                    return moreGain;
                 }
                 steadyRounds--;
                 final boolean isDraining = hasSentMore;
                 hasSentMore = false;
-                return isDraining ? LESS_GAIN : 1;
+                if (isDraining) {
+                    return LESS_GAIN;
+                }
+                return keepsRate && hasQueue(LONG_QUEUE_SHARE) ? QUEUE_GAIN : 1;
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.venation.aeron;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.SimulatedLine.Flow;
@@ -97,6 +98,36 @@ final class LineRateTest {
                 assertTrue(share > 0.4, "seed " + seed + ", pause " + pause + ", rate: " + share);
             }
         }
+    }
+
+    /** A process whose code is not compiled yet looks like a slow line. So does a line that others have filled. */
+    @Test
+    void shouldSoonUseALineThatHasBecomeMuchFaster() {
+        for (int seed = 1; seed <= 10; seed++) {
+            final SimulatedLine line = new SimulatedLine(10, 40, 40, 0, seed);
+            final Flow flow = line.add(0);
+            line.run(3_000);
+            line.setRate(400);
+            line.run(2_500);
+            final long before = flow.arrivedBytes;
+            line.run(1_000);
+            final double share = (flow.arrivedBytes - before) / line.capacity(1_000);
+            assertTrue(share > 0.9, "seed " + seed + ", share of the line: " + share);
+        }
+    }
+
+    /** The line was not idle for lack of processor time, so a burst would only overflow its queue. */
+    @Test
+    void shouldNotCatchUpAfterItHadNothingToSend() {
+        final SimulatedLine line = new SimulatedLine(400, 40, 40, 0, 1);
+        final Flow flow = line.add(0);
+        line.run(3_000);
+        final long before = flow.droppedBytes;
+        for (int pause = 0; pause < 20; pause++) {
+            flow.isIdle = pause % 2 == 0;
+            line.run(flow.isIdle ? 150 : 500);
+        }
+        assertEquals(before, flow.droppedBytes);
     }
 
     @Test

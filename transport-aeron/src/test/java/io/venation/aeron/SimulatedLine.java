@@ -19,23 +19,27 @@ final class SimulatedLine {
     private static final long STEP_NS = MS / 10;
     private static final long JITTER_NS = 2 * MS;
 
-    private final double bytesPerNs;
     private final long delayNs;
     private final long queueNs;
     private final double loss;
     private final Random random;
     private final List<Flow> flows = new ArrayList<>();
+    private double bytesPerNs;
     private long freeNs;
     private long nowNs;
     /** If true, everything is lost. */
     boolean isCut;
 
     SimulatedLine(final double megabits, final long delayMs, final long queueMs, final double loss, final long seed) {
-        bytesPerNs = megabits / 8_000;
+        setRate(megabits);
         delayNs = delayMs * MS;
         queueNs = queueMs * MS;
         this.loss = loss;
         random = new Random(seed);
+    }
+
+    void setRate(final double megabits) {
+        bytesPerNs = megabits / 8_000;
     }
 
     private record Datagram(long dueNs, long position) {}
