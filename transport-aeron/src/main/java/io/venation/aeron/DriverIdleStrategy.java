@@ -1,5 +1,8 @@
 package io.venation.aeron;
 
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.status.SystemCounterDescriptor;
+import io.aeron.driver.status.SystemCounters;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -11,14 +14,23 @@ import org.agrona.concurrent.IdleStrategy;
  */
 final class DriverIdleStrategy implements IdleStrategy {
     /** Socket buffers of the default size hold what 5 Gbit/s bring in this time. */
-    private static final long LINE_SLEEP_NS = TimeUnit.MICROSECONDS.toNanos(200);
+    static final long LINE_SLEEP_NS = TimeUnit.MICROSECONDS.toNanos(200);
 
     private final IdleStrategy local =
             new BackoffIdleStrategy(10, 20, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MICROSECONDS.toNanos(100));
     private final ReceiveGuard guard;
+    private final LineLoad load;
+    private final MediaDriver.Context context;
 
-    DriverIdleStrategy(final ReceiveGuard guard) {
+    DriverIdleStrategy(final ReceiveGuard guard, final LineLoad load, final MediaDriver.Context context) {
         this.guard = guard;
+        this.load = load;
+        this.context = context;
+    }
+
+    /** Returns whether the driver sleeps as soon as it has no work. */
+    boolean sleeps() {
+        return guard.hasLine();
     }
 
     @Override
@@ -32,8 +44,18 @@ final class DriverIdleStrategy implements IdleStrategy {
 
     @Override
     public void idle() {
-        if (guard.hasLine()) {
-            LockSupport.parkNanos(LINE_SLEEP_NS);
+        final long nowNs = context.senderCachedNanoClock().nanoTime();
+        if (load.isDue(nowNs)) {
+            final SystemCounters counters = context.systemCounters();
+            load.update(
+                    counters.get(SystemCounterDescriptor.BYTES_SENT).get()
+                            + counters.get(SystemCounterDescriptor.BYTES_RECEIVED)
+                                    .get(),
+                    guard.shortestRoundTripNs(),
+                    nowNs);
+        }
+        if (sleeps()) {
+            LockSupport.parkNanos(load.sleepNs(LINE_SLEEP_NS));
         } else {
             local.idle();
         }

@@ -3,6 +3,7 @@ package io.venation.aeron;
 import io.aeron.Aeron;
 import io.aeron.Image;
 import io.aeron.Publication;
+import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.status.SystemCounterDescriptor;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
+import org.agrona.SystemUtil;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.agrona.concurrent.SystemEpochClock;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Runs a media driver in this process, with a private directory (0700) and one client. {@link #close()} removes all of
  * them.
  *
- * <p>The driver has one shared thread with back-off: on two cores, three spinning threads starve one another. Term
+ * <p>The driver has one shared thread, which sleeps if it has no work: on two cores, three spinning threads starve one another. Term
  * buffers are written when they are created, so that a full memory file system causes an error here and not a SIGBUS in
  * a kernel. If a process was killed, the next driver that starts removes its directory.
  *
@@ -67,6 +69,7 @@ public final class EmbeddedDriver implements AutoCloseable {
     private final DatagramKeys keys;
     private final ProcessClock clock;
     private final WorkSignal signal;
+    private final LineLoad load;
 
     private EmbeddedDriver(
             final ProcessDirectory directory,
@@ -76,7 +79,8 @@ public final class EmbeddedDriver implements AutoCloseable {
             final ReceiveGuard guard,
             final DatagramKeys keys,
             final ProcessClock clock,
-            final WorkSignal signal) {
+            final WorkSignal signal,
+            final LineLoad load) {
         this.directory = directory;
         this.driver = driver;
         this.aeron = aeron;
@@ -85,6 +89,7 @@ public final class EmbeddedDriver implements AutoCloseable {
         this.keys = keys;
         this.clock = clock;
         this.signal = signal;
+        this.load = load;
     }
 
     /**
@@ -189,18 +194,20 @@ public final class EmbeddedDriver implements AutoCloseable {
             final ReceiveGuard guard =
                     new ReceiveGuard(new ReceiveMemory(limits.within(freeBytes), LINGER_NS, clock), keys, nodes, clock);
             final MediaDriver.Context context = driverContext(threadingMode, errorHandler);
-            final IdleStrategy sleep = new SleepingMillisIdleStrategy(nodes == null ? CLIENT_SLEEP_MS : NODE_SLEEP_MS);
-            if (nodes == null) {
-                context.sharedIdleStrategy(new DriverIdleStrategy(guard));
-            } else {
+            final LineLoad load = new LineLoad();
+            final IdleStrategy sleep = load.newIdleStrategy(
+                    TimeUnit.MILLISECONDS.toNanos(nodes == null ? CLIENT_SLEEP_MS : NODE_SLEEP_MS));
+            if (nodes == null && threadingMode == ThreadingMode.SHARED) {
+                context.sharedIdleStrategy(new DriverIdleStrategy(guard, load, context));
+            } else if (nodes != null) {
                 context.sharedIdleStrategy(signal.newDriverStrategy())
                         .mtuLength(nodes.source().isLoopbackAddress() ? LOOPBACK_MTU : context.mtuLength())
                         .nameResolver(new NodeResolver(nodes))
-                        .asyncExecutorIdleStrategy(sleep)
                         .senderPortManager(new NodePorts(true, nodes.source(), signal))
                         .receiverPortManager(new NodePorts(false, nodes.source(), signal));
             }
             driver = MediaDriver.launch(context.aeronDirectoryName(aeronDirectory)
+                    .asyncExecutorIdleStrategy(sleep)
                     .receiveChannelEndpointSupplier(guard)
                     .congestControlSupplier(guard)
                     .sendChannelEndpointSupplier(pacing)
@@ -215,7 +222,7 @@ public final class EmbeddedDriver implements AutoCloseable {
                     .aeronDirectoryName(aeronDirectory)
                     .nanoClock(clock)
                     .epochClock(clock));
-            return new EmbeddedDriver(directory, driver, aeron, pacing, guard, keys, clock, signal);
+            return new EmbeddedDriver(directory, driver, aeron, pacing, guard, keys, clock, signal, load);
         } catch (final InternalError e) { // SIGBUS: the file system is full
             throw new IOException(
                     "no room for the media driver in " + directory.path().getParent() + ": free " + (ROOM_BYTES >> 20)
@@ -230,7 +237,8 @@ public final class EmbeddedDriver implements AutoCloseable {
 
     private static MediaDriver.Context driverContext(
             final ThreadingMode threadingMode, final ErrorHandler errorHandler) {
-        final int windowLength = SocketBuffers.grantedReceiveBytes(SocketBuffers.WANTED_BYTES);
+        final int windowLength = SocketBuffers.grantedReceiveBytes(
+                SystemUtil.getSizeAsInt(Configuration.SOCKET_RCVBUF_LENGTH_PROP_NAME, SocketBuffers.WANTED_BYTES));
         return new MediaDriver.Context()
                 .threadingMode(threadingMode)
                 .termBufferSparseFile(false)
@@ -297,6 +305,16 @@ public final class EmbeddedDriver implements AutoCloseable {
                 .aeronDirectoryName(driver.aeronDirectoryName())
                 .nanoClock(clock)
                 .epochClock(clock);
+    }
+
+    /**
+     * Creates an idle strategy for the agents of sessions. It never spins, because the driver and other agents need the processor
+     * time. It sleeps for 200 µs, or for a millisecond while the driver moves much data over long lines.
+     *
+     * @return a strategy for any number of threads.
+     */
+    public IdleStrategy newIdleStrategy() {
+        return load.newIdleStrategy(DriverIdleStrategy.LINE_SLEEP_NS);
     }
 
     /** Returns the signal that wakes the driver of a node, and all threads that use its idle strategy. */

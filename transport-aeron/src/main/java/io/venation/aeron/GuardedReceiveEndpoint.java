@@ -51,12 +51,17 @@ import org.agrona.concurrent.status.AtomicCounter;
 final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     private static final int ASK_LIMIT = 64;
     private static final int ASK_GROUPS = 64;
+    /** Datagrams of lines in one turn of the driver. */
+    private static final int TURN_LIMIT = 128;
+
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ReceiveGuard guard;
+    private final SocketPoll socket;
     private final DatagramCipher cipher;
     private final boolean isBetweenNodes;
     private final NanoClock clock;
+    private final AtomicCounter receivedBytes;
     private final AtomicCounter overRuns;
     private final AtomicCounter underRuns;
 
@@ -67,6 +72,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     private volatile Long2ObjectHashMap<ImageGuard> images = new Long2ObjectHashMap<>();
 
     private final StatusMessageFlyweight status = new StatusMessageFlyweight();
+    private final DataHeaderFlyweight arrived = new DataHeaderFlyweight();
     private final UnsafeBuffer rebuilt = new UnsafeBuffer(0, 0);
     private final DataHeaderFlyweight header = new DataHeaderFlyweight();
 
@@ -83,18 +89,20 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         super(channel, dispatcher, status, context);
         this.guard = guard;
         clock = context.receiverCachedNanoClock();
+        socket = new SocketPoll(super::receive, clock, context.sharedIdleStrategy());
         cipher = keys == null
                 ? null
                 : new DatagramCipher(
                         keys,
                         false,
-                        super::receive,
+                        socket,
                         clock,
                         context.systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS));
         isBetweenNodes = guard.nodes() != null && keys == guard.nodes().keys();
         if (cipher != null) {
             ChannelKeys.mark(status);
         }
+        receivedBytes = context.systemCounters().get(SystemCounterDescriptor.BYTES_RECEIVED);
         overRuns = context.systemCounters().get(SystemCounterDescriptor.FLOW_CONTROL_OVER_RUNS);
         underRuns = context.systemCounters().get(SystemCounterDescriptor.FLOW_CONTROL_UNDER_RUNS);
         askResetNs = clock.nanoTime();
@@ -133,10 +141,40 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         return image == null ? null : image.peer();
     }
 
-    /** Receives a datagram, decrypted if the socket requires keys. */
+    /**
+     * Returns the next datagram for Aeron. On a line, this method first processes waiting data and parity itself. Aeron reads one
+     * datagram per turn, and scans the first gap of each image in each turn. A long gap would therefore overflow the socket buffer,
+     * which makes more gaps.
+     */
     @Override
     public InetSocketAddress receive(final ByteBuffer buffer) {
-        return cipher == null ? super.receive(buffer) : cipher.receive(buffer);
+        InetSocketAddress source = read(buffer);
+        if (source == null || !socket.driverSleeps()) {
+            return source;
+        }
+        arrived.wrap(buffer);
+        for (int i = 1; i < TURN_LIMIT && source != null && hasData(buffer.position()); i++) {
+            final int length = buffer.position();
+            receivedBytes.getAndAddRelease(length);
+            if (arrived.headerType() == ParityLayout.TYPE) {
+                onParity(arrived, length, source);
+            } else {
+                onDataPacket(arrived, arrived, length, source, 0);
+            }
+            source = read(buffer);
+        }
+        return source;
+    }
+
+    private boolean hasData(final int length) {
+        return length >= DataHeaderFlyweight.HEADER_LENGTH
+                && arrived.version() == HeaderFlyweight.CURRENT_VERSION
+                && (arrived.headerType() == HeaderFlyweight.HDR_TYPE_DATA || arrived.headerType() == ParityLayout.TYPE);
+    }
+
+    /** Receives a datagram, decrypted if the socket requires keys. */
+    private InetSocketAddress read(final ByteBuffer buffer) {
+        return cipher == null ? socket.apply(buffer) : cipher.receive(buffer);
     }
 
     /** Returns whether this endpoint decrypts datagrams that Aeron receives at one of several addresses. */
@@ -213,11 +251,14 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         header.wrap(datagram);
         final ImageGuard image = images.get(Hashing.compoundKey(header.streamId(), header.sessionId()));
         if (image != null && image.line() != null && isFrom(image, source)) {
-            final int rebuiltLength = image.line().rebuild(header.termId(), header.termOffset(), datagram, length);
+            final ImageLine line = image.line();
+            line.onArrival(length, clock.nanoTime());
+            final int rebuiltLength =
+                    line.rebuild(header.termId(), header.termOffset(), datagram, ZeroTail.restore(datagram, length));
             if (rebuiltLength >= DataHeaderFlyweight.HEADER_LENGTH) {
                 rebuilt.wrap(datagram, ParityLayout.DATA_OFFSET, rebuiltLength);
                 header.wrap(rebuilt);
-                onDataPacket(header, rebuilt, rebuiltLength, source, 0);
+                process(header, rebuilt, rebuiltLength, source, 0, true);
             }
         }
     }
@@ -236,9 +277,20 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         if (length < DataHeaderFlyweight.HEADER_LENGTH) {
             return refuse(source, "a datagram is shorter than its header");
         }
+        return process(header, buffer, length, source, transportIndex, false);
+    }
+
+    /** Processes a datagram of data. A rebuilt one is complete, and does not count as an arrival. */
+    private int process(
+            final DataHeaderFlyweight header,
+            final UnsafeBuffer buffer,
+            final int arrivedLength,
+            final InetSocketAddress source,
+            final int transportIndex,
+            final boolean isRebuilt) {
         final ImageGuard image = images.get(Hashing.compoundKey(header.streamId(), header.sessionId()));
         if (image == null) {
-            return mayAsk(source) ? super.onDataPacket(header, buffer, length, source, transportIndex) : 0;
+            return mayAsk(source) ? super.onDataPacket(header, buffer, arrivedLength, source, transportIndex) : 0;
         }
         if (!isFrom(image, source)) {
             return refuse(source, "the stream belongs to another address");
@@ -247,11 +299,16 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             return 0; // the node was allowed when the stream began
         }
         final ImageLine line = image.line();
+        int length = arrivedLength;
+        if (line != null && !isRebuilt) {
+            line.onArrival(arrivedLength, clock.nanoTime());
+            length = ZeroTail.restore(buffer, arrivedLength);
+        }
         final int termId = header.termId();
         final int termOffset = header.termOffset();
         if (DataHeaderFlyweight.isHeartbeat(buffer, length)) {
             if (line != null) {
-                line.onDatagram(termId, termOffset, length, 0, clock.nanoTime());
+                line.onData(termId, termOffset, 0, clock.nanoTime());
             }
             return super.onDataPacket(header, buffer, length, source, transportIndex);
         }
@@ -261,7 +318,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         }
         if (newLength == 0) {
             if (line != null) {
-                line.onDatagram(termId, termOffset, length, length, clock.nanoTime());
+                line.onData(termId, termOffset, length, clock.nanoTime());
             }
             // This data arrived before. As a heartbeat, the datagram still shows that the sender is alive.
             header.frameLength(0).flags((short) 0);
@@ -272,7 +329,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         if (result > 0 && overRuns.get() + underRuns.get() == outsideCount) {
             image.received(); // the datagram was in the window, so Aeron has written it
             if (line != null) {
-                line.onDatagram(termId, termOffset, length, image.spanLength(), clock.nanoTime());
+                line.onData(termId, termOffset, image.spanLength(), clock.nanoTime());
                 line.keep(termId, termOffset, buffer, newLength, image.spanLength());
             }
         }

@@ -65,15 +65,18 @@ final class ImageLine {
         nak.sessionId(sessionId).streamId(streamId);
     }
 
+    /** Counts a datagram with the length that it had on the line. */
+    void onArrival(final int length, final long nowNs) {
+        arrivedBytes += length + LineReport.PACKET_OVERHEAD;
+        arrivedNs = nowNs;
+    }
+
     /**
-     * Records a datagram.
+     * Records the position of a datagram that has arrived, or was rebuilt.
      *
-     * @param length     bytes of the datagram.
      * @param spanLength bytes of its frames in the term, 0 for a heartbeat.
      */
-    void onDatagram(final int termId, final int termOffset, final int length, final int spanLength, final long nowNs) {
-        arrivedBytes += length;
-        arrivedNs = nowNs;
+    void onData(final int termId, final int termOffset, final int spanLength, final long nowNs) {
         if (gaps == null) {
             return; // the image has not announced its first position
         }
@@ -121,6 +124,11 @@ final class ImageLine {
         measuredNs = nowNs;
         measuredBytes = arrivedBytes;
         return true;
+    }
+
+    /** Returns the last measured round trip, or 0. */
+    long roundTripNs() {
+        return roundTripNs;
     }
 
     void onRoundTrip(final long durationNs) {

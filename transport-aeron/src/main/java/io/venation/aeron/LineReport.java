@@ -1,17 +1,19 @@
 package io.venation.aeron;
 
 import io.aeron.protocol.StatusMessageFlyweight;
+import io.venation.security.DatagramLayout;
 import java.nio.ByteOrder;
 import org.agrona.MutableDirectBuffer;
 
 /**
  * Lays out the report that {@link GuardedReceiveEndpoint} appends to Aeron's status messages. {@link LineRate} uses it.
- * Drivers that do not know the report ignore it, and a sender that gets none sends as Aeron does.
+ * Drivers that do not know the report ignore it, and a sender that gets none sends as Aeron does. A receiver that sends
+ * reports must restore omitted zeros ({@link ZeroTail}).
  *
  * <pre>
  *   0  status message of Aeron                                          36 bytes
  *  36  +---------------------------------------------------------------+
- *      |                    arrived bytes (total)                      |
+ *      |            arrived bytes of whole packets (total)             |
  *  44  +---------------------------------------------------------------+
  *      |       time of the last arrival, by the receiver's clock       |
  *  52  +---------------------------------------------------------------+
@@ -30,6 +32,9 @@ final class LineReport {
     static final int TERM_OFFSET_OFFSET = OFFSET + 28;
     /** Bytes of a status message with a report. */
     static final int END = OFFSET + 32;
+
+    /** Both ends add this to the length of each datagram: the headers of IPv4, UDP and the encryption, also on open lines. */
+    static final int PACKET_OVERHEAD = 28 + DatagramLayout.OVERHEAD;
 
     private LineReport() {}
 

@@ -2,11 +2,21 @@ package io.venation.aeron;
 
 /** Measurements of the line that a stream uses. The driver's sender writes them, and any thread can read them. */
 public final class LineStatus {
+    private volatile long sentBytes;
     private volatile long roundTripNs;
     private volatile long bytesPerSecond;
     private volatile long lossPpm;
 
     LineStatus() {}
+
+    /**
+     * Returns how much the stream has sent on the line.
+     *
+     * @return bytes of whole packets, with repairs and parity, up to the last report of the receiver.
+     */
+    public long sentBytes() {
+        return sentBytes;
+    }
 
     /**
      * Returns the shortest round trip of the last seconds.
@@ -35,7 +45,8 @@ public final class LineStatus {
         return lossPpm;
     }
 
-    void update(final long measuredNs, final long rate, final long repairedPpm) {
+    void update(final long totalBytes, final long measuredNs, final long rate, final long repairedPpm) {
+        sentBytes = totalBytes;
         roundTripNs = measuredNs;
         bytesPerSecond = rate;
         lossPpm = repairedPpm;

@@ -21,6 +21,9 @@ import org.agrona.concurrent.status.CountersManager;
  * <p>One thread: the driver's sender.
  */
 final class PacedFlow extends UnicastFlowControl {
+    private static final int PART_BITS = 10;
+    private static final int PART_COUNT = 1 << PART_BITS;
+
     private final SendPacing pacing;
     private final LineOptions options;
     private final Supplier<DatagramPeer> peer;
@@ -32,12 +35,16 @@ final class PacedFlow extends UnicastFlowControl {
     private LineRate rate;
     private RepairQueue repairs;
     private ParityEncoder parity;
+    private long sentBytes;
     private long repairedBytes;
     private int termBits;
     private int initialTermId;
     private long windowEnd;
     private long arrivedPosition;
-    private long sentPosition;
+    /** Bytes of new data that {@link ZeroTail} has omitted. They do not count for the window, because they are not on the line. */
+    private long omittedBytes;
+    /** Divides a term into equal parts. Each entry is {@link #omittedBytes} after the last datagram that ended in that part. */
+    private long[] omittedBytesAt;
 
     /**
      * Creates the flow of a stream.
@@ -89,7 +96,7 @@ final class PacedFlow extends UnicastFlowControl {
             rate = new LineRate(options.bytesPerSecond() / 1e9, nowNs, nowNs);
             repairs = new RepairQueue();
             parity = options.parity() > 0 ? new ParityEncoder(options.parity()) : null;
-            sentPosition = -1;
+            omittedBytesAt = new long[PART_COUNT];
         }
         arrivedPosition = Math.max(
                 arrivedPosition,
@@ -105,6 +112,7 @@ final class PacedFlow extends UnicastFlowControl {
                 message.getLong(LineReport.ARRIVED_NS_OFFSET, ByteOrder.LITTLE_ENDIAN),
                 nowNs);
         status.update(
+                sentBytes,
                 rate.roundTripNs(),
                 (long) (rate.bandwidth() * 1e9),
                 repairedBytes * 1_000_000 / Math.max(1, arrivedPosition + repairedBytes));
@@ -119,9 +127,21 @@ final class PacedFlow extends UnicastFlowControl {
         return parity;
     }
 
-    /** Records datagrams that are neither new data nor repairs. */
+    /** Counts a datagram with the length that it has on the line. */
     void onSent(final int length) {
-        rate.onSent(length);
+        rate.onSent(length + LineReport.PACKET_OVERHEAD);
+        sentBytes += length + LineReport.PACKET_OVERHEAD;
+    }
+
+    /** Records where a datagram of new data ends in its term, and how many of its bytes were omitted. */
+    void onOmitted(final int endOffset, final int omittedLength) {
+        omittedBytes += omittedLength;
+        omittedBytesAt[part(endOffset)] = omittedBytes;
+    }
+
+    /** Returns the part of its term in which a position or a term offset lies. */
+    private int part(final long position) {
+        return (int) (position >>> (termBits - PART_BITS)) & (PART_COUNT - 1);
     }
 
     void onRequest(final int termId, final int termOffset, final int length) {
@@ -153,18 +173,16 @@ final class PacedFlow extends UnicastFlowControl {
         if (!isPaced()) {
             return senderLimit;
         }
-        if (sentPosition >= 0) { // Aeron has sent new data since the last call
-            rate.onSent((int) (senderPosition - sentPosition));
-        }
-        sentPosition = senderPosition;
         // If there is room for the next datagram, none waits.
         if (parity != null && !parity.isEmpty() && senderLimit - senderPosition >= endpoint.longestLength()) {
             endpoint.sendParity(this);
         }
         final int budget = repair(rate.budget(nowNs));
+        endpoint.flush(this);
+        final long windowLength = rate.windowLength() + omittedBytes - omittedBytesAt[part(arrivedPosition)];
         return repairs.isEmpty()
                 ? Math.clamp(
-                        Math.min(windowEnd, arrivedPosition + rate.windowLength()),
+                        Math.min(windowEnd, arrivedPosition + windowLength),
                         senderPosition,
                         senderPosition + Math.max(0, budget))
                 : senderPosition;
@@ -172,8 +190,8 @@ final class PacedFlow extends UnicastFlowControl {
 
     /** Sends repairs, and returns the rest of the budget. */
     private int repair(final int budget) {
-        int left = budget;
-        while (!repairs.isEmpty() && left > 0) {
+        final long limit = sentBytes + budget;
+        while (!repairs.isEmpty() && sentBytes < limit) {
             final long position = repairs.position();
             final int length = endpoint.repair(
                     publication,
@@ -183,12 +201,10 @@ final class PacedFlow extends UnicastFlowControl {
             if (length == PacedSendEndpoint.BLOCKED) {
                 return 0;
             }
-            rate.onSent(length);
             repairedBytes += length;
-            left -= length;
             repairs.remove(length > 0 ? length : repairs.length());
         }
-        return left;
+        return (int) (limit - sentBytes);
     }
 
     private long position(final int termId, final int termOffset) {

@@ -31,8 +31,7 @@ import org.agrona.concurrent.status.AtomicCounter;
  * Sends the datagrams of one socket. It passes requests for repairs and {@link LineReport}s on to the {@link PacedFlow}
  * of their stream.
  *
- * <p>On an encrypted socket, each stream has its own {@link PacedFlow#peer}. Lengths are those before the encryption, at
- * both ends of a line.
+ * <p>On an encrypted socket, each stream has its own {@link PacedFlow#peer}.
  *
  * <p>One thread: the driver's sender.
  */
@@ -44,6 +43,7 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
     private static final int ANSWER_IDS_OFFSET = HeaderFlyweight.MIN_HEADER_LENGTH;
 
     private final SendPacing pacing;
+    private final SocketPoll socket;
     private final DatagramCipher cipher;
     private final Long2ObjectHashMap<PacedFlow> flows = new Long2ObjectHashMap<>();
     /**
@@ -58,6 +58,11 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
     private final ByteBuffer copy;
 
     private final UnsafeBuffer datagram = new UnsafeBuffer(0, 0);
+    /** Null until a stream of this socket is paced. */
+    private DatagramBatch batch;
+    /** The stream that has added the last datagram to {@link #batch}. */
+    private PacedFlow batchFlow;
+
     private int longestLength;
     private boolean isRepairing;
     private int repairedLength;
@@ -70,12 +75,13 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
             final MediaDriver.Context context) {
         super(channel, status, context);
         this.pacing = pacing;
+        socket = new SocketPoll(super::receive, context.senderCachedNanoClock(), context.sharedIdleStrategy());
         cipher = keys == null
                 ? null
                 : new DatagramCipher(
                         keys,
                         true,
-                        super::receive,
+                        socket,
                         context.senderCachedNanoClock(),
                         context.systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS));
         copy = channel.isMultiDestination() && keys != null
@@ -106,7 +112,7 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
     @Override
     public InetSocketAddress receive(final ByteBuffer buffer) {
         if (cipher == null) {
-            return super.receive(buffer);
+            return socket.apply(buffer);
         }
         final InetSocketAddress source = cipher.receive(buffer);
         if (source == null || buffer.position() < ANSWER_IDS_OFFSET + 2 * Integer.BYTES) {
@@ -136,7 +142,7 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
     /** Sends a datagram, encrypted if the socket is. Without keys, the datagram is lost. */
     private int transmit(final ByteBuffer message) {
         if (cipher == null) {
-            return super.send(message);
+            return write(message);
         }
         final int length = message.remaining();
         if (copy != null) {
@@ -156,7 +162,37 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
             }
             return length;
         }
-        return super.send(encrypted) == length + DatagramLayout.OVERHEAD ? length : 0;
+        return write(encrypted) == length + DatagramLayout.OVERHEAD ? length : 0;
+    }
+
+    private int write(final ByteBuffer message) {
+        return batch == null ? super.send(message) : batch.send(message);
+    }
+
+    /**
+     * Adds data or parity of a paced stream to the batch, without the zeros at its end. {@link #flush} sends the batch.
+     *
+     * @return the number of omitted bytes, or {@link #BLOCKED}.
+     */
+    private int addTrimmed(final ByteBuffer message, final PacedFlow flow) {
+        final int length = message.remaining();
+        datagram.wrap(message, message.position(), length);
+        final int trimmedLength = ZeroTail.trimmedLength(datagram, length);
+        message.limit(message.position() + trimmedLength);
+        final ByteBuffer sent = cipher == null ? message : cipher.encrypt(message, flow.peer());
+        if (sent != null && batch.add(sent) == 0) {
+            return BLOCKED;
+        }
+        batchFlow = flow;
+        flow.onSent(trimmedLength);
+        return length - trimmedLength;
+    }
+
+    /** Sends the batch if this stream has added its last datagram. */
+    void flush(final PacedFlow flow) {
+        if (batchFlow == flow && batch.flush()) {
+            batchFlow = null;
+        }
     }
 
     /**
@@ -186,7 +222,7 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
             setups.entrySet().removeIf(setup -> {
                 final ByteBuffer encrypted =
                         cipher.encrypt(setup.getValue(), setup.getKey().peer());
-                return encrypted != null && super.send(encrypted) > 0;
+                return encrypted != null && write(encrypted) > 0;
             });
         }
     }
@@ -204,7 +240,11 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
 
     @Override
     public void unregisterForSend(final NetworkPublication publication) {
-        setups.remove(flows.remove(Hashing.compoundKey(publication.streamId(), publication.sessionId())));
+        final PacedFlow flow = flows.remove(Hashing.compoundKey(publication.streamId(), publication.sessionId()));
+        if (flow != null) {
+            setups.remove(flow);
+            flush(flow);
+        }
         super.unregisterForSend(publication);
     }
 
@@ -229,6 +269,9 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
         if (length >= LineReport.END) {
             final PacedFlow flow = flows.get(Hashing.compoundKey(message.streamId(), message.sessionId()));
             if (flow != null) {
+                if (batch == null) {
+                    batch = new DatagramBatch(sendDatagramChannel, super::send);
+                }
                 flow.onReport(buffer);
             }
         }
@@ -256,23 +299,27 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
     public int send(final ByteBuffer buffer) {
         final int length = buffer.remaining();
         longestLength = Math.max(longestLength, length);
-        if (!isRepairing && !pacing.hasParity()) {
+        if (batch == null) {
             return transmit(buffer);
         }
         datagram.wrap(buffer, buffer.position(), length);
         final int spanLength = spanLength(length);
-        final int sentLength = transmit(buffer);
-        if (isRepairing) {
-            repairedLength = sentLength == length ? repairedLength + spanLength : BLOCKED;
-        } else if (sentLength == length && spanLength > 0 && length <= ParityLayout.DATAGRAM_LIMIT) {
-            addToParity(length, spanLength);
+        final PacedFlow flow = spanLength == 0 ? null : flow(DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET);
+        if (flow == null || !flow.isPaced()) {
+            return transmit(buffer);
         }
-        return sentLength;
+        final int omittedLength = addTrimmed(buffer, flow);
+        if (isRepairing) {
+            repairedLength = omittedLength == BLOCKED ? BLOCKED : repairedLength + spanLength;
+        } else if (omittedLength != BLOCKED) {
+            flow.onOmitted(DataHeaderFlyweight.termOffset(datagram, 0) + spanLength, omittedLength);
+            addToParity(flow, length, spanLength);
+        }
+        return omittedLength == BLOCKED ? 0 : length;
     }
 
-    private void addToParity(final int length, final int spanLength) {
-        final PacedFlow flow = flow(DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET);
-        if (flow != null && flow.isPaced()) {
+    private void addToParity(final PacedFlow flow, final int length, final int spanLength) {
+        if (flow.parity() != null && length <= ParityLayout.DATAGRAM_LIMIT) {
             flow.parity().add(datagram, length, spanLength);
             if (flow.parity().isComplete()) {
                 sendParity(flow);
@@ -287,7 +334,7 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
 
     /** Sends the parity of the datagrams since the last one. */
     void sendParity(final PacedFlow flow) {
-        flow.onSent(transmit(flow.parity().finish()));
+        addTrimmed(flow.parity().finish(), flow);
         flow.parity().reset();
     }
 

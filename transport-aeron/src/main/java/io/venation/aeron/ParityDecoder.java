@@ -55,6 +55,7 @@ final class ParityDecoder {
                 missingSpan -= spanLengths[index];
                 rebuiltLength ^= lengths[index];
                 ParityEncoder.xor(parity, ParityLayout.DATA_OFFSET, datagrams[index], 0, lengths[index]);
+                lengths[index] = 0; // each datagram has one parity; more of them must not cause this work again
             }
         }
         // The sender may have repeated two datagrams as one, and then the count says nothing.

@@ -43,8 +43,8 @@ final class ReceiveGuard implements ReceiveChannelEndpointSupplier, CongestionCo
     private final NanoClock clock;
     private final CongestionControlSupplier congestionControls = new DefaultCongestionControlSupplier();
     private final List<GuardedReceiveEndpoint> endpoints = new CopyOnWriteArrayList<>();
-    /** Images from other machines. The driver's conductor changes it. */
-    private volatile int lineCount;
+    /** The lines of all images from other machines. The driver's conductor changes the list. */
+    private final List<ImageLine> lines = new CopyOnWriteArrayList<>();
 
     private long refusedCount;
     private long nextReportNs;
@@ -124,10 +124,11 @@ final class ReceiveGuard implements ReceiveChannelEndpointSupplier, CongestionCo
                 : null;
         final ImageGuard image = new ImageGuard(source, line, termLength);
         endpoint.addImage(streamId, sessionId, image);
-        final int lines = line == null ? 0 : 1;
-        lineCount += lines;
+        if (line != null) {
+            lines.add(line);
+        }
         final Runnable onEnd = () -> {
-            lineCount -= lines;
+            lines.remove(line);
             endpoint.removeImage(streamId, sessionId, image);
             memory.release(share);
         };
@@ -146,7 +147,16 @@ final class ReceiveGuard implements ReceiveChannelEndpointSupplier, CongestionCo
 
     /** Returns whether another machine sends to this driver. */
     boolean hasLine() {
-        return lineCount > 0;
+        return !lines.isEmpty();
+    }
+
+    /** Returns the last round trip of the shortest line, or 0. Only for a driver with one thread, on that thread. */
+    long shortestRoundTripNs() {
+        long shortestNs = lines.isEmpty() ? 0 : Long.MAX_VALUE;
+        for (int i = 0; i < lines.size(); i++) {
+            shortestNs = Math.min(shortestNs, lines.get(i).roundTripNs());
+        }
+        return shortestNs;
     }
 
     private static boolean isLine(final InetAddress source) {

@@ -48,10 +48,6 @@ final class SendPacing implements SendChannelEndpointSupplier, FlowControlSuppli
         return nodes;
     }
 
-    boolean hasParity() {
-        return options.parity() > 0;
-    }
-
     void add(final String channel, final int streamId, final int sessionId, final PacedFlow flow) {
         flows.put(new Key(channel, streamId, sessionId), flow);
     }

@@ -17,6 +17,9 @@
  *                └─ LineRate  ◄───────── LineReport, requests ──────┘
  * </pre>
  *
+ * <p>{@code ZeroTail} omits the zeros at the end of each datagram on a line, and {@code DatagramBatch} sends several datagrams with
+ * one system call.
+ *
  * <p>On channels with {@link io.venation.aeron.ChannelKeys}, both endpoints encrypt and decrypt each datagram where it meets
  * the socket. Everything above works on plain datagrams. In the driver of a node of a network, {@link
  * io.venation.aeron.ChannelNodes} does the same for all other channels, for example those of Aeron Cluster.

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.ChannelUri;
+import io.aeron.driver.ThreadingMode;
 import io.aeron.protocol.HeaderFlyweight;
+import io.venation.frame.LatticeFrame;
 import io.venation.receipt.ReceiptFlyweight;
 import io.venation.seal.RejectReason;
 import io.venation.transfer.Turns;
@@ -33,13 +35,14 @@ final class LossyLineTest {
         System.clearProperty(LineOptions.PARITY_PROPERTY);
     }
 
-    /** Once with Aeron's own repair, once with that for lines, and once with parity. */
+    /** Once with Aeron's own repair, once with that for lines, and once with parity and three threads. */
     @ParameterizedTest
     @CsvSource({"1440, false, 0", "62400, false, 0", "1440, true, 0", "62400, true, 0", "1440, true, 8"})
     void shouldDeliverEachFrameInOrder(final int mtu, final boolean isLine, final int parity) throws Exception {
         System.setProperty(LineOptions.LOOPBACK_PROPERTY, Boolean.toString(isLine));
         System.setProperty(LineOptions.PARITY_PROPERTY, Integer.toString(parity));
-        try (TestStream stream = new TestStream()) {
+        try (TestStream stream = new TestStream(
+                new PlaneContext().threadingMode(parity > 0 ? ThreadingMode.DEDICATED : ThreadingMode.SHARED))) {
             final FrameSubscription subscription = stream.subscribe("aeron:udp?endpoint=127.0.0.1:0");
             Turns.until(() -> subscription.resolvedChannel() != null);
             final String endpoint =
@@ -98,7 +101,7 @@ final class LossyLineTest {
                 final FrameHandler handler = new FrameHandler() {
                     @Override
                     public void onFrame(final FrameView frame, final ReceiptFlyweight receipt, final long position) {
-                        assertEquals(Long.BYTES, receipt.payloadLength());
+                        assertEquals(LatticeFrame.LENGTH, receipt.payloadLength());
                     }
 
                     @Override
@@ -106,9 +109,10 @@ final class LossyLineTest {
                         throw new AssertionError("at " + position + ": " + reason);
                     }
                 };
-                final UnsafeBuffer value = new UnsafeBuffer(new byte[Long.BYTES]);
+                final UnsafeBuffer value = new UnsafeBuffer(new byte[LatticeFrame.LENGTH]);
+                new Random(SEED).nextBytes(value.byteArray());
                 for (int i = 0; i < 100; i++) { // one at a time, so that no socket buffer overflows
-                    Turns.until(() -> publication.offer(value, 0, Long.BYTES) > 0);
+                    Turns.until(() -> publication.offer(value, 0, LatticeFrame.LENGTH) > 0);
                     Turns.until(() -> {
                         line.carry();
                         return subscription.poll(handler, 1) == 1;

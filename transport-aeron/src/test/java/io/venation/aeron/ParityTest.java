@@ -49,6 +49,21 @@ final class ParityTest {
         }
     }
 
+    /** Otherwise a hostile sender could make the receiver read all kept datagrams again with each short parity. */
+    @Test
+    void shouldCombineEachDatagramOnlyOnce() {
+        final byte[] ones = new byte[64];
+        Arrays.fill(ones, (byte) 1);
+        decoder.add(0, new UnsafeBuffer(ones), 64, 64);
+        for (final int expected : new int[] {1, 0}) {
+            final UnsafeBuffer parity = new UnsafeBuffer(new byte[ParityLayout.DATA_OFFSET + 64]);
+            parity.putShort(ParityLayout.COUNT_OFFSET, (short) 200);
+            parity.putInt(ParityLayout.SPAN_OFFSET, 1 << 20);
+            assertEquals(0, decoder.rebuild(0, parity, parity.capacity()));
+            assertEquals(expected, parity.getByte(ParityLayout.DATA_OFFSET));
+        }
+    }
+
     /** A hostile sender chooses all fields of a parity datagram. */
     @Test
     void shouldChangeNothingBehindAForgedParity() {
@@ -60,6 +75,7 @@ final class ParityTest {
             decoder.add(i * 64L, new UnsafeBuffer(new byte[2_048]), 1 + random.nextInt(2_048), 64);
         }
         for (int round = 0; round < 100_000; round++) {
+            decoder.add(round % 128 * 64L, new UnsafeBuffer(new byte[2_048]), 1 + random.nextInt(2_048), 64);
             final int length = 32 + random.nextInt(2_048);
             final UnsafeBuffer parity = new UnsafeBuffer(new byte[length + guard.length]);
             parity.putBytes(length, guard);
