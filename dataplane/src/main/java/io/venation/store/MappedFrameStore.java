@@ -72,6 +72,17 @@ public final class MappedFrameStore implements LocalStore {
     private final long checkpointPosition;
 
     /**
+     * Loads the libraries of the store. This takes most of the time of the first {@link #open}, so an application can do it
+     * earlier. Any thread.
+     *
+     * @throws IllegalStateException if {@link JvmFlags JVM flags} or the library Chronicle Bytes are missing.
+     */
+    public static void prepare() {
+        JvmFlags.requireForStore();
+        Journal.prepare();
+    }
+
+    /**
      * Opens a store, or creates a new one.
      *
      * @param directory of the store. A new store is created only in a directory that does not exist or is empty.
@@ -98,8 +109,7 @@ public final class MappedFrameStore implements LocalStore {
             final StoreFiles files)
             throws IOException {
         Objects.requireNonNull(listener, "listener");
-        JvmFlags.requireForStore();
-        Journal.prepare();
+        prepare();
         StoreDirectory.prepare(directory);
         final StoreLock lock = StoreLock.take(directory);
         try {

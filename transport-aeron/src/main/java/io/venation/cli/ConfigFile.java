@@ -29,11 +29,14 @@ final class ConfigFile {
     /** System properties that the file can contain. {@code venation tune link} prints them. */
     private static final Set<String> PROPERTIES = Set.of(
             SessionEndpoint.TERM_LENGTH_PROPERTY, ReceiveLimits.TERM_LENGTH_PROPERTY, ReceiveLimits.MEMORY_PROPERTY);
+    /** A command ignores these keys if it lacks the option, so that one file serves all commands at both ends of a line. */
+    private static final Set<String> SHARED_KEYS =
+            Set.of("acknowledge", "deduplicate", "keep", "name", "parity", "rate", "receive-port", "restart");
 
     @Option(
             names = NAME,
             paramLabel = "FILE",
-            description = "Read more options from a properties file, for example keep=7d.")
+            description = "Read more options from a properties file, for example those of `venation tune link`.")
     private Path file;
 
     /**
@@ -91,9 +94,11 @@ final class ConfigFile {
             final String value = entries.getProperty(key).strip();
             final OptionSpec option = command.getCommandSpec().findOption(name);
             if (PROPERTIES.contains(key)) {
-                System.setProperty(key, value);
+                setProperty(key, value, errors);
             } else if (option == null || name.equals(NAME)) {
-                errors.add(key + ": no such option");
+                if (!SHARED_KEYS.contains(key)) {
+                    errors.add(key + ": no such option");
+                }
             } else if (option.arity().max() > 0) {
                 check(main, command, name + "=" + value, errors);
                 options.add(name + "=" + value);
@@ -108,6 +113,20 @@ final class ConfigFile {
         }
         options.removeIf(option -> indexOf(args, option.split("=", 2)[0]) >= 0);
         return options;
+    }
+
+    private static void setProperty(final String key, final String value, final List<String> errors) {
+        System.setProperty(key, value);
+        try {
+            SessionEndpoint.lineTermLength();
+            ReceiveLimits.ofProperties();
+        } catch (final IllegalArgumentException e) {
+            errors.add(
+                    e instanceof NumberFormatException
+                            ? key + "=" + value + ": must be a size, for example 64m"
+                            : e.getMessage());
+            System.clearProperty(key);
+        }
     }
 
     private static void check(

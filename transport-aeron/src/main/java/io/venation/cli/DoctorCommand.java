@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 /** Implements {@code venation doctor}, which checks this host and suggests improvements. */
 @Command(
         name = "doctor",
-        description = "Check the JDK, kernels, socket buffers, memory and cores, and suggest improvements.",
+        description = "Check the JDK, kernels, memory and cores, and suggest improvements.",
         footer = {"", "Example:", "  venation doctor"})
 public final class DoctorCommand implements VenationCommand {
     private static final long SHARED_MEMORY_WANTED_BYTES = 256L << 20;

@@ -96,6 +96,7 @@ final class LinkSinkCommand extends StorageCommand {
                                     .of(address.node()),
                             new LinkSink.Options(
                                     directory, known, restarts, deduplicates, keep.retention(), console()::error)),
+                    driver.newIdleStrategy(),
                     console(),
                     "copying " + address.host() + ":" + address.port() + " to " + directory + " until interrupted");
         } catch (final AeronException e) {

@@ -62,6 +62,7 @@ final class LinkSourceCommand extends StorageCommand {
                             endpoint,
                             new LinkSource.Options(
                                     directory, keep.retention(), mtu.bytes(), driver::lineStatus, console()::error)),
+                    driver.newIdleStrategy(),
                     console(),
                     "sending " + directory + " from " + listen.host() + ":" + listen.port()
                             + NetworkOption.trusted("to", keys) + " until interrupted");

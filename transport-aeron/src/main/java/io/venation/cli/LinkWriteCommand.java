@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -77,7 +78,8 @@ final class LinkWriteCommand extends StorageCommand {
             FrameJournal.takeOver(directory, kernels(), SteadyClock.INSTANCE);
         }
         try (LinkWriter writer = LinkWriter.open(directory, kernels(), acknowledgement, keep.retention());
-                AgentRunner commit = new AgentRunner(SendRunner.idle(), error -> {}, null, writer.commit())) {
+                AgentRunner commit =
+                        new AgentRunner(new SleepingIdleStrategy(POLL_NS), error -> {}, null, writer.commit())) {
             AgentRunner.startOnThread(commit, Thread.ofPlatform().daemon().factory());
             copy(writer);
             awaitAcknowledged(writer);

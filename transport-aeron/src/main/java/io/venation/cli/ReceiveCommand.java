@@ -79,6 +79,9 @@ public final class ReceiveCommand implements VenationCommand {
     private String kernel;
 
     @Mixin
+    private ConfigFile config;
+
+    @Mixin
     private NetworkOption network;
 
     @Option(names = "--json", description = "Print one JSON object per transfer.")
@@ -145,6 +148,7 @@ public final class ReceiveCommand implements VenationCommand {
                             endpoint,
                             options,
                             new VerifyPool(1)),
+                    driver.newIdleStrategy(),
                     console,
                     "receiving at " + listen.host() + ":" + listen.port() + NetworkOption.trusted("from", keys)
                             + " until interrupted");

@@ -173,7 +173,8 @@ public final class ReplicateCommand implements VenationCommand {
             }
             final ReceiveAgent receiveAgent = new ReceiveAgent(
                     SessionContext.of(driver.aeron(), options.kernels()), receiver, receiveOptions, new VerifyPool(1));
-            try (AgentRunner runner = new AgentRunner(SendRunner.idle(), EmbeddedDriver::logError, null, receiveAgent);
+            try (AgentRunner runner =
+                            new AgentRunner(driver.newIdleStrategy(), EmbeddedDriver::logError, null, receiveAgent);
                     Progress progress = Progress.of(console, "sent", totalBytes, options.json())) {
                 AgentRunner.startOnThread(runner, Thread.ofPlatform().daemon().factory());
                 return SendRunner.run(
@@ -182,6 +183,7 @@ public final class ReplicateCommand implements VenationCommand {
                                 sender,
                                 new TransferSource.Files(from),
                                 suite),
+                        driver.newIdleStrategy(),
                         progress);
             }
         }

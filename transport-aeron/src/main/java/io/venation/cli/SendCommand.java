@@ -103,6 +103,9 @@ public final class SendCommand implements VenationCommand {
     private ReceivePortOption receivePort;
 
     @Mixin
+    private ConfigFile config;
+
+    @Mixin
     private NetworkOption network;
 
     @Mixin
@@ -203,8 +206,10 @@ public final class SendCommand implements VenationCommand {
         try (NodeConnections nodes = NetworkOption.connect(receiver, keys);
                 EmbeddedDriver driver = address.launchDriver(line.options(), nodes);
                 Progress progress = Progress.of(console, "sent", totalBytes, options.json())) {
-            final TransferSummary summary =
-                    SendRunner.run(agent.apply(SessionContext.of(driver.aeron(), options.kernels(), nodes)), progress);
+            final TransferSummary summary = SendRunner.run(
+                    agent.apply(SessionContext.of(driver.aeron(), options.kernels(), nodes)),
+                    driver.newIdleStrategy(),
+                    progress);
             return TransferReport.print(
                     console,
                     TransferReport.name(summary) + " sent to " + summary.peer() + ": ",

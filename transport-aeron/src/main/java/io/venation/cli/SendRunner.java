@@ -6,11 +6,10 @@ import io.venation.transfer.TransferSummary;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.SleepingIdleStrategy;
 
 /** Runs a {@link SendAgent} until its transfer ends. */
 final class SendRunner {
-    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private SendRunner() {}
 
@@ -18,21 +17,17 @@ final class SendRunner {
      * Runs an agent on a thread of its own.
      *
      * @param agent    the agent; the method closes it.
+     * @param idle     of its thread.
      * @param progress receives the number of bytes sent.
      * @return the result of the transfer, a failure if the process was interrupted.
      */
-    static TransferSummary run(final SendAgent agent, final Progress progress) {
-        try (AgentRunner runner = new AgentRunner(idle(), EmbeddedDriver::logError, null, agent)) {
+    static TransferSummary run(final SendAgent agent, final IdleStrategy idle, final Progress progress) {
+        try (AgentRunner runner = new AgentRunner(idle, EmbeddedDriver::logError, null, agent)) {
             AgentRunner.startOnThread(runner, Thread.ofPlatform().daemon().factory());
             while (agent.summary() == null && Interruption.pause(POLL_NS)) {
                 progress.show(agent.sentBytes());
             }
         }
         return agent.summary();
-    }
-
-    /** Returns a strategy that never spins. On two cores, the driver and the other agent need the processor time. */
-    static IdleStrategy idle() {
-        return new SleepingIdleStrategy(TimeUnit.MICROSECONDS.toNanos(200));
     }
 }

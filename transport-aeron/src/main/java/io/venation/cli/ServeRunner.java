@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.AgentTerminationException;
+import org.agrona.concurrent.IdleStrategy;
 
 /** Runs an agent that serves peers until the process is interrupted. */
 final class ServeRunner {
@@ -18,14 +19,15 @@ final class ServeRunner {
      * command does not appear to serve.
      *
      * @param agent    the agent; the method closes it.
+     * @param idle     of its thread.
      * @param console  prints the greeting on standard error.
      * @param greeting a line that tells the user what the command serves.
      * @return the exit code.
      * @throws CommandFailure if the media driver has stopped, or the agent has ended for a reason that it names.
      */
-    static int run(final Agent agent, final Console console, final String greeting) {
+    static int run(final Agent agent, final IdleStrategy idle, final Console console, final String greeting) {
         final AtomicReference<Throwable> fatal = new AtomicReference<>();
-        try (AgentRunner runner = new AgentRunner(SendRunner.idle(), error -> onError(error, fatal), null, agent)) {
+        try (AgentRunner runner = new AgentRunner(idle, error -> onError(error, fatal), null, agent)) {
             AgentRunner.startOnThread(
                     runner,
                     Thread.ofPlatform()

@@ -118,6 +118,9 @@ final class SnapshotSyncCommand extends StorageCommand {
     private ReceivePortOption receivePort;
 
     @Mixin
+    private ConfigFile config;
+
+    @Mixin
     private NetworkOption network;
 
     @Override
@@ -311,7 +314,6 @@ final class SnapshotSyncCommand extends StorageCommand {
 
     private int sync(final StoreSources sources, final StoreSources.Source first, final Suite suite)
             throws IOException {
-        final long startNs = System.nanoTime();
         final Collection<Digest> wanted = wanted(first, suite);
         if (!roots.isEmpty() && MappedFrameStore.suite(target).isEmpty()) {
             requireAny(wanted, sources); // do not create the target in vain
@@ -335,7 +337,7 @@ final class SnapshotSyncCommand extends StorageCommand {
                 sum = sum.plus(result);
             }
         }
-        report(sources, wanted.size(), complete, sum, reconciled, (System.nanoTime() - startNs) / 1e9);
+        report(sources, wanted.size(), complete, sum, reconciled, sources.seconds());
         return sum.isComplete() ? VenationMain.EXIT_OK : VenationMain.EXIT_FAILURE;
     }
 

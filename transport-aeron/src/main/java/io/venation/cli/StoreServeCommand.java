@@ -60,6 +60,9 @@ final class StoreServeCommand extends SingleStoreCommand {
     private MtuOption mtu;
 
     @Mixin
+    private ConfigFile config;
+
+    @Mixin
     private NetworkOption network;
 
     @Override
@@ -84,6 +87,7 @@ final class StoreServeCommand extends SingleStoreCommand {
                 NodeConnections nodes = NetworkOption.connections(driver, keys)) {
             return ServeRunner.run(
                     new ServeAgent(SessionContext.of(driver.aeron(), kernels(), nodes), endpoint, options),
+                    driver.newIdleStrategy(),
                     console(),
                     "serving " + directory() + " at " + listen.host() + ":" + listen.port()
                             + NetworkOption.trusted("to", keys) + " until interrupted");

@@ -12,6 +12,7 @@ import io.venation.session.NodeConnections;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.store.FrameSource;
+import io.venation.store.MappedFrameStore;
 import io.venation.store.StoreReader;
 import io.venation.store.StoreView;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -41,6 +43,7 @@ final class StoreSources implements AutoCloseable {
     private final ReceivePortOption receivePort;
     private final NetworkOption network;
     private final List<Source> sources = new ArrayList<>();
+    private long startNs = System.nanoTime();
     private EmbeddedDriver driver;
     /** Null if all peers are open. */
     private NodeConnections nodes;
@@ -98,6 +101,10 @@ final class StoreSources implements AutoCloseable {
             receivePort.requireFree();
             nodes = NetworkOption.connect(endpoint, keys);
             driver = peer.launchDriver(LineOptions.ofProperties(), nodes);
+            startNs = System.nanoTime();
+            // Loads the libraries of the store while the session connects. Opening the store reports any error again.
+            CompletableFuture.runAsync(
+                    MappedFrameStore::prepare, Thread.ofPlatform().daemon()::start);
         }
         if (nodes == null) {
             nodes = NetworkOption.connections(driver, keys);
@@ -106,7 +113,7 @@ final class StoreSources implements AutoCloseable {
             final StoreClient frames = new StoreClient(
                     SessionContext.of(driver.aeron(), command.kernels(), keys == null ? null : nodes),
                     endpoint,
-                    new Waiting(SendRunner.idle()));
+                    new Waiting(driver.newIdleStrategy()));
             boolean isOpen = false;
             try {
                 final Source source = new Source(
@@ -148,6 +155,11 @@ final class StoreSources implements AutoCloseable {
             throw new CommandFailure(target + ": the store's suite is " + suite.label() + ", that of " + source + " is "
                     + sourceSuite.label() + ". Both stores must use the same hash function");
         }
+    }
+
+    /** Returns the duration of the work so far. As for {@code send}, it begins when the media driver has started. */
+    double seconds() {
+        return (System.nanoTime() - startNs) / 1e9;
     }
 
     /** Returns the frames of all open stores, in the order in which they were opened. */

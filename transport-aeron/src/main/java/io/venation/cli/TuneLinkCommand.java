@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "link",
         description = "Print the settings that a stream needs to fill a long line. The output is a file for --config of"
-                + " `venation link source` and `venation link sink`.",
+                + " `venation link`, `send`, `receive`, `store serve` and `snapshot sync`.",
         footer = {
             "",
             "The command checks the shared memory of this machine, so run it at both ends.",
@@ -86,7 +86,7 @@ final class TuneLinkCommand implements Callable<Integer> {
                 Math.max(memoryBytes, limits.memoryBytes()));
         final long journalBytes = bytesPerSecond * OUTAGE_SECONDS / LatticeFrame.LENGTH * SealedFrameLayout.LENGTH;
         console.line(
-                "# The journal keeps what the line carries in an hour, so a sink can continue after an outage of an hour.");
+                "# The journal keeps the full frames that the line carries in an hour, so a sink can continue after an outage of an hour.");
         console.line("keep=" + Math.max(1, Math.ceilDiv(journalBytes, 1_000_000_000L)) + "g");
         if (loss > 0) {
             printParity(console);

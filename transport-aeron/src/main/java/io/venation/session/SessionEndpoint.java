@@ -207,7 +207,13 @@ public record SessionEndpoint(
                         BitUtil.findNextPositivePowerOfTwo((int) frameLimit * SealedFrameLayout.STRIDE * 2));
     }
 
-    static int lineTermLength() {
+    /**
+     * Returns the term length of frame streams to other machines.
+     *
+     * @return the value of {@link #TERM_LENGTH_PROPERTY}, or the default.
+     * @throws IllegalArgumentException if the property is out of range.
+     */
+    public static int lineTermLength() {
         final int length = SystemUtil.getSizeAsInt(TERM_LENGTH_PROPERTY, LINE_TERM_LENGTH);
         if (!BitUtil.isPowerOfTwo(length) || length < ChannelProfile.TERM_MINIMUM || length > 1 << 30) {
             throw new IllegalArgumentException(

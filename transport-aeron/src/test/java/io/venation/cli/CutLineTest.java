@@ -2,11 +2,14 @@ package io.venation.cli;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -15,6 +18,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -132,5 +136,31 @@ final class CutLineTest {
         for (int i = 0; i < blockCount; i++) {
             assertArrayEquals(block(i), Arrays.copyOfRange(read, i * BLOCK_LENGTH, (i + 1) * BLOCK_LENGTH));
         }
+    }
+
+    /** The cut is longer than the timeouts of Aeron, so only the long run has this test. */
+    @Test
+    @EnabledIfSystemProperty(named = "venation.link.cuts", matches = ".+")
+    void shouldSendAFileAcrossACutOfFifteenSeconds() throws Exception {
+        final Path inbox = folder.resolve("inbox");
+        final Path file = folder.resolve("file");
+        for (int i = 0; i < 20; i++) {
+            Files.write(file, block(i), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        }
+        try (Forked receive = start(1, "receive", "--open", "--listen", SOURCE, "--into", inbox.toString())) {
+            receive.waitFor(() -> receive.err().contains("until interrupted"));
+            try (Forked send =
+                    start(2, "send", "--open", file.toString(), "--to", SOURCE, "--rate", "8m", "--patience", "0s")) {
+                send.waitFor(() -> Files.isDirectory(inbox) && inbox.toFile().list().length > 0);
+                forward(false);
+                Thread.sleep(15_000);
+                assertTrue(send.process().isAlive(), "the transfer has ended before the line works again");
+                forward(true);
+                final CommandRun sent = send.outcome();
+                assertEquals(0, sent.exitCode(), sent::toString);
+            }
+            receive.interrupt();
+        }
+        assertEquals(-1, Files.mismatch(file, inbox.resolve("file")));
     }
 }

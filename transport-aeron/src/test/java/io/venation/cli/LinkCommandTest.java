@@ -2,6 +2,7 @@ package io.venation.cli;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
@@ -9,6 +10,8 @@ import io.venation.aeron.FreePort;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.Kernels;
 import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalControl;
+import io.venation.journal.PeerStatus;
 import io.venation.journal.SegmentHeader;
 import io.venation.receipt.ReceiptLayout;
 import java.io.OutputStream;
@@ -144,13 +147,63 @@ final class LinkCommandTest {
         assertEquals(0, JSON.std.mapFrom(right.out()).get("frames"));
     }
 
+    @Test
+    void shouldReadOneFileInAllCommandsOfALine() throws Exception {
+        final Path config = folder.resolve("link.properties");
+        Files.writeString(
+                config, "keep=7d\nrate=fast\nvenation.line.term=5m\nvenation.receive.memory.limit=much\nnoise=1\n");
+        for (final String words : List.of(
+                "link source DIR",
+                "link sink 127.0.0.1:1 DIR",
+                "link write DIR",
+                "send DIR --to 127.0.0.1:1",
+                "receive --into DIR",
+                "store serve --store DIR",
+                "snapshot sync 127.0.0.1:1 DIR")) {
+            final CommandRun run = CommandRun.of((words.replace("DIR", journal()) + " --config " + config).split(" "));
+            assertFails(2, "noise: no such option", run);
+            assertTrue(run.err().contains("venation.line.term=5242880: must be a power of two"), run::toString);
+            assertTrue(run.err().contains("venation.receive.memory.limit=much: must be a size"), run::toString);
+            assertFalse(run.err().contains("keep"), run::toString);
+            assertEquals(
+                    words.matches("(link source|send|store serve) .*"),
+                    run.err().contains("fast"),
+                    run::toString);
+        }
+    }
+
+    @Test
+    void shouldShowHowFarTheSinksAreBehind() throws Exception {
+        for (int i = 0; i < 3; i++) {
+            assertEquals(0, linkWithInput(bytes(20), "write", journal()).exitCode());
+        }
+        try (JournalControl control = JournalControl.open(Path.of(journal()))) {
+            final PeerStatus near = control.peer("site-b");
+            near.durable(1, System.currentTimeMillis());
+            near.line(81_000_000, 1_000, 12_000_000, 12_625_000);
+            near.streaming(true);
+            control.peer("site-c").durable(0, System.currentTimeMillis());
+            final CommandRun status = link("status", journal());
+            assertTrue(
+                    status.out()
+                            .matches(
+                                    "(?s).*site-b +streaming +1 +2 frames, 24.9 kB, \\d+ m?s +81.0 ms, 0.1 % lost, 96 of 101"
+                                            + " Mbit/s\nsite-c +unreachable +0 +3 frames, 37.3 kB, \\d+ m?s +no answer since .*"),
+                    status::toString);
+        }
+    }
+
     /** A line must arrive although it does not fill a frame. */
     @Test
     void shouldSendLinesToAnotherSiteAsTheyCome() throws Exception {
         final String address = FreePort.findAddress();
         final String copy = folder.resolve("copy").toString();
-        try (Forked source = start("source", journal(), "--listen", address);
-                Forked sink = start("sink", address, copy, "--name", "site-b")) {
+        final String config = Files.writeString(
+                        folder.resolve("link.properties"),
+                        "name=site-b\nrate=80m\nparity=10\nkeep=7d\ndeduplicate=true\n")
+                .toString();
+        try (Forked source = start("source", journal(), "--listen", address, "--config", config);
+                Forked sink = start("sink", address, copy, "--config", config)) {
             sink.waitFor(() -> sink.err().contains("connected to"));
             try (Forked write = start("write", journal(), "--acknowledge", "replicated=1");
                     Forked read = start("read", copy, "--from", "0", "--follow")) {

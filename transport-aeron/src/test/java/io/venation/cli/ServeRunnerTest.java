@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +36,7 @@ final class ServeRunnerTest {
     private Path folder;
 
     private void run(final Agent agent) {
-        ServeRunner.run(agent, console, "greeting");
+        ServeRunner.run(agent, new SleepingMillisIdleStrategy(1), console, "greeting");
     }
 
     @Test
