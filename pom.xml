@@ -480,7 +480,7 @@
         <fuzz.seconds>600</fuzz.seconds>
         <kills>100</kills>
         <link.cuts>100</link.cuts>
-        <link.kills>300</link.kills>
+        <link.kills>450</link.kills>
         <store.kills>500</store.kills>
         <store.losses>1000</store.losses>
         <store.flips>100</store.flips>

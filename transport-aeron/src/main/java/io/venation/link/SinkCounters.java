@@ -3,6 +3,7 @@ package io.venation.link;
 import io.aeron.Aeron;
 import io.aeron.Counter;
 import io.venation.aeron.SubscriptionCounters;
+import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.PeerStatus;
 import org.agrona.CloseHelper;
 
@@ -19,7 +20,10 @@ final class SinkCounters implements AutoCloseable {
         "venation link frames behind",
         "venation link ms behind",
         "venation link round trip ns",
-        "venation link bytes per second"
+        "venation link bytes per second",
+        "venation link bytes behind",
+        "venation link loss ppm",
+        "venation link line bytes per second"
     };
 
     private final Counter[] counters = new Counter[NAMES.length];
@@ -41,6 +45,9 @@ final class SinkCounters implements AutoCloseable {
         set(2, behindMs);
         set(3, status.roundTripNs());
         set(4, status.bytesPerSecond());
+        set(5, behindFrames * SealedFrameLayout.LENGTH);
+        set(6, status.lossPpm());
+        set(7, status.lineBytesPerSecond());
     }
 
     private void set(final int index, final long value) {

@@ -102,6 +102,7 @@ final class SourceSession implements SessionHandler {
 
     private long beatNs;
     private long beatNext;
+    private long beatLineBytes;
     private long roundTripNs = PeerStatus.UNKNOWN;
     private boolean isReplaced;
 
@@ -292,10 +293,12 @@ final class SourceSession implements SessionHandler {
 
     private void beat() throws IOException {
         final long nowNs = context.clock().nanoTime();
-        final long bytes = (next - beatNext) * SealedFrameLayout.LENGTH;
         final LineStatus line = source.lineStatus(session.framePublication());
         status.streaming(true); // another source that starts on this journal resets it
         final boolean isMeasured = line != null && line.roundTripNs() > 0;
+        // A line does not carry the unused bytes of a frame.
+        final long lineBytes = line == null ? 0 : line.sentBytes();
+        final long bytes = isMeasured ? lineBytes - beatLineBytes : (next - beatNext) * SealedFrameLayout.LENGTH;
         status.line(
                 isMeasured ? line.roundTripNs() : roundTripNs,
                 isMeasured ? line.lossPpm() : PeerStatus.UNKNOWN,
@@ -307,6 +310,7 @@ final class SourceSession implements SessionHandler {
                 control.ageMs(source.directory(), status.durable(), source.nowMs()));
         beatNs = nowNs;
         beatNext = next;
+        beatLineBytes = lineBytes;
         session.out().begin(beat).timeNs(nowNs).durable(control.durable());
         session.out().end();
         session.flush();

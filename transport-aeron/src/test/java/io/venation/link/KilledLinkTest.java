@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kills the writer, the source and the sink of a stream while it is used. Each acknowledged frame must be at both sites,
- * once and in order. {@code -Dvenation.link.kills=300} runs 300 kills instead of a few.
+ * once and in order. {@code -Dvenation.link.kills=450} kills each of the three 150 times instead of once or twice.
  */
 final class KilledLinkTest {
     private static final int KILL_COUNT = Integer.getInteger("venation.link.kills", 4);
@@ -127,7 +127,7 @@ final class KilledLinkTest {
         }
         for (int kill = 0; kill < KILL_COUNT; kill++) {
             awaitCopied(durable(copy()) + random.nextInt(1, PROGRESS));
-            final int index = kill < processes.length ? kill : random.nextInt(processes.length);
+            final int index = (kill + kill / processes.length) % processes.length; // equally often, in changing order
             processes[index].destroyForcibly().waitFor();
             start(index);
         }

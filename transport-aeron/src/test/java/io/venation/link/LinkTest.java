@@ -189,6 +189,8 @@ final class LinkTest {
             Turns.until(() -> hasAll(source, "first", "second"), source, first, second);
             assertEquals(70, source.control().replicated(2));
             Turns.until(() -> counter("venation link frames durable there: second") == 70, source, first, second);
+            assertEquals(0, counter("venation link bytes behind: second"));
+            assertEquals(PeerStatus.UNKNOWN, counter("venation link loss ppm: second"), "loopback is not measured");
         }
         assertSame(origin, folder.resolve("first"));
         assertSame(origin, folder.resolve("second"));
