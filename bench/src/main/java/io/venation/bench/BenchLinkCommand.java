@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,8 +30,9 @@ import picocli.CommandLine.Spec;
             "",
             "The line connects two network namespaces of this machine, so both use the same line. Each measurement starts"
                     + " a new line. In one round, all variants lose the same packets. The files are in /dev/shm. TCP gets"
-                    + " 30 s at most; its rate then is that of the received bytes. `venation receive` has received a"
-                    + " smaller file before, because it runs for a long time.",
+                    + " 30 s at most; its rate then is that of the received bytes. `receive` and `store serve` have moved a"
+                    + " smaller file before, because they run for a long time. The clock starts when the JVM and its"
+                    + " media driver run. With keys, the TLS handshake has begun by then.",
         })
 public final class BenchLinkCommand implements VenationCommand {
     private static final Path MEMORY = Path.of("/dev/shm");
@@ -100,20 +102,22 @@ public final class BenchLinkCommand implements VenationCommand {
             description = "Rounds; the result is the median (default ${DEFAULT-VALUE}).")
     private int rounds;
 
-    @Option(names = "--sync", description = "Also measure `venation snapshot sync`.")
-    private boolean sync;
-
     @Option(
-            names = "--share",
-            description = "Also measure how `venation send` and a TCP BBR connection share the line.")
-    private boolean share;
+            names = "--variants",
+            paramLabel = "NAME",
+            split = ",",
+            description =
+                    "Transfers to compare with TCP BBR (default: cubic,send,open; --all selects all). `cubic` is TCP cubic."
+                            + " `open` is `send --open`, and `buffer` is the same with the socket buffers that Linux allows by"
+                            + " default. `sync` is `snapshot sync`. `share` is `send` beside a TCP BBR connection.")
+    private EnumSet<Variant> variants;
 
     @Option(
             names = "--delay",
             paramLabel = "BITS",
             converter = LineUnit.Rate.class,
             description = "Also measure the delay of a stream with this rate from `LinkWriter` to `LinkReader`,"
-                    + " without parity and with --parity 10.")
+                    + " without parity and with --parity 10. The journals are in the temporary directory.")
     private Long delayBytesPerSecond;
 
     @Option(
@@ -127,7 +131,7 @@ public final class BenchLinkCommand implements VenationCommand {
             names = "--all",
             description =
                     "Measure lines of 400 and 100 Mbit/s with 0, 0.1 and 1 %% loss, with bursts of 50 lost packets,"
-                            + " and with 1 %% reordered packets. This takes about a quarter of an hour per round.")
+                            + " and with 1 %% reordered packets. This takes about 20 minutes per round.")
     private boolean all;
 
     @Option(names = "--json", description = "Print a JSON array instead of text.")
@@ -138,10 +142,14 @@ public final class BenchLinkCommand implements VenationCommand {
     /** Called by picocli. */
     public BenchLinkCommand() {}
 
-    /** Measures transfers on a line and returns their bytes per second by name. */
-    @FunctionalInterface
-    private interface Variant {
-        Map<String, Double> measure(LineSettings line, int seed) throws IOException, InterruptedException;
+    /** A transfer to compare with TCP BBR. */
+    private enum Variant {
+        CUBIC,
+        SEND,
+        OPEN,
+        BUFFER,
+        SYNC,
+        SHARE
     }
 
     @Override
@@ -154,25 +162,17 @@ public final class BenchLinkCommand implements VenationCommand {
         if (cause != null) {
             throw new CommandFailure(cause);
         }
+        if (variants == null) {
+            variants = all ? EnumSet.allOf(Variant.class) : EnumSet.of(Variant.CUBIC, Variant.SEND, Variant.OPEN);
+        }
         console = Console.of(spec);
         line(Machine.describe());
         final List<Map<String, Object>> rows = new ArrayList<>();
         Interruption.defer();
         try (ProcessDirectory folder = ProcessDirectory.create(MEMORY)) {
             final LineTransfers transfers = new LineTransfers(folder.path(), megabytes * 1_000_000L);
-            final List<Variant> variants = new ArrayList<>();
-            variants.add((line, seed) -> Map.of(BBR, transfers.tcp(line, seed, "bbr")));
-            variants.add((line, seed) -> Map.of("peer:tcp-cubic", transfers.tcp(line, seed, "cubic")));
-            variants.add((line, seed) -> Map.of("send", transfers.send(line, seed, false)));
-            variants.add((line, seed) -> Map.of("send --open", transfers.send(line, seed, true)));
-            if (all || sync) {
-                variants.add((line, seed) -> Map.of("sync", transfers.sync(line, seed)));
-            }
-            if (all || share) {
-                variants.add(transfers::share);
-            }
             for (final LineSettings settings : lines()) {
-                rows.addAll(measure(settings, variants));
+                rows.addAll(measure(settings, transfers));
                 if (delayBytesPerSecond != null) {
                     rows.add(delay(settings, transfers, 0));
                     rows.add(delay(settings, transfers, 10));
@@ -201,17 +201,32 @@ public final class BenchLinkCommand implements VenationCommand {
         return lines;
     }
 
+    /** Measures TCP BBR and each variant once. Returns the bytes per second by name. */
+    private Map<String, Double> round(final LineSettings line, final LineTransfers transfers, final int seed)
+            throws IOException, InterruptedException {
+        final Map<String, Double> rates = new LinkedHashMap<>();
+        rates.put(BBR, transfers.tcp(line, seed, "bbr"));
+        for (final Variant variant : variants) {
+            switch (variant) {
+                case CUBIC -> rates.put("peer:tcp-cubic", transfers.tcp(line, seed, "cubic"));
+                case SEND -> rates.put("send", transfers.send(line, seed, false));
+                case OPEN -> rates.put("send --open", transfers.send(line, seed, true));
+                case BUFFER -> rates.put("small socket buffer", transfers.sendWithSmallBuffers(line, seed));
+                case SYNC -> rates.put("sync", transfers.sync(line, seed));
+                case SHARE -> rates.putAll(transfers.share(line, seed));
+            }
+        }
+        return rates;
+    }
+
     /** Measures all variants on one line in turns. */
-    private List<Map<String, Object>> measure(final LineSettings settings, final List<Variant> variants)
+    private List<Map<String, Object>> measure(final LineSettings settings, final LineTransfers transfers)
             throws IOException, InterruptedException {
         final Map<String, double[]> megabits = new LinkedHashMap<>();
         for (int round = 0; round < rounds; round++) {
-            for (final Variant variant : variants) {
-                for (final Map.Entry<String, Double> rate :
-                        variant.measure(settings, round + 1).entrySet()) {
-                    megabits.computeIfAbsent(rate.getKey(), name -> new double[rounds])[round] =
-                            rate.getValue() / 125e3;
-                }
+            for (final Map.Entry<String, Double> rate :
+                    round(settings, transfers, round + 1).entrySet()) {
+                megabits.computeIfAbsent(rate.getKey(), name -> new double[rounds])[round] = rate.getValue() / 125e3;
             }
         }
         megabits.values().forEach(Arrays::sort);
@@ -237,17 +252,23 @@ public final class BenchLinkCommand implements VenationCommand {
 
     private Map<String, Object> delay(final LineSettings settings, final LineTransfers transfers, final int parity)
             throws IOException, InterruptedException {
-        final long[] delaysNs = transfers.delay(settings, delayBytesPerSecond, delaySeconds, parity);
+        final LinkDelay.Result result = transfers.delay(settings, delayBytesPerSecond, delaySeconds, parity);
+        final double p50Ms = result.delays().getValueAtPercentile(50) / 1e6;
+        final double p99Ms = result.delays().getValueAtPercentile(99) / 1e6;
+        final double fsyncP50Ms = result.fsyncs().getValueAtPercentile(50) / 1e6;
+        final double fsyncP99Ms = result.fsyncs().getValueAtPercentile(99) / 1e6;
         line(
-                "  stream of %.1f Mbit/s, parity %d: delay p50 %.1f ms, p99 %.1f ms",
-                delayBytesPerSecond / 125e3, parity, delaysNs[0] / 1e6, delaysNs[1] / 1e6);
+                "  stream of %.1f Mbit/s, parity %d: delay p50 %.1f ms, p99 %.1f ms, after an fsync of p50 %.1f ms, p99 %.1f ms",
+                delayBytesPerSecond / 125e3, parity, p50Ms, p99Ms, fsyncP50Ms, fsyncP99Ms);
         final Map<String, Object> row = new LinkedHashMap<>();
         row.put("what", "link delay");
         row.put("variant", "parity " + parity);
         row.putAll(settings.toMap());
         row.put("stream_mbit_per_s", delayBytesPerSecond / 125e3);
-        row.put("p50_ms", delaysNs[0] / 1e6);
-        row.put("p99_ms", delaysNs[1] / 1e6);
+        row.put("p50_ms", p50Ms);
+        row.put("p99_ms", p99Ms);
+        row.put("fsync_p50_ms", fsyncP50Ms);
+        row.put("fsync_p99_ms", fsyncP99Ms);
         return row;
     }
 

@@ -103,6 +103,8 @@ final class EmulatedLine implements AutoCloseable {
     private final String[] namespaces = new String[Site.values().length];
     private final List<Process> processes = new ArrayList<>();
     private int commandCount;
+    /** Option for each JVM that starts later, or null. */
+    private String javaOption;
 
     private EmulatedLine(final Path folder, final Path program, final Process emulator) {
         this.folder = folder;
@@ -218,6 +220,11 @@ final class EmulatedLine implements AutoCloseable {
         run(site, "ip", "route", "change", "10.77.0.0/24", "dev", "line", "src", site.address(), "congctl", name);
     }
 
+    /** Gives an option to all JVMs that start from now on. */
+    void setJavaOption(final String option) {
+        javaOption = option;
+    }
+
     private void run(final Site site, final String... command) throws IOException, InterruptedException {
         start(site, String.join(" ", command), List.of(command)).output();
     }
@@ -244,10 +251,12 @@ final class EmulatedLine implements AutoCloseable {
         final int number = commandCount++;
         final Path out = folder.resolve(number + ".out");
         final Path err = folder.resolve(number + ".err");
-        final Process process = new ProcessBuilder(words)
-                .redirectOutput(out.toFile())
-                .redirectError(err.toFile())
-                .start();
+        final ProcessBuilder builder =
+                new ProcessBuilder(words).redirectOutput(out.toFile()).redirectError(err.toFile());
+        if (javaOption != null) {
+            builder.environment().merge("JAVA_TOOL_OPTIONS", javaOption, (others, option) -> others + " " + option);
+        }
+        final Process process = builder.start();
         processes.add(process);
         return new Command(name, process, out, err);
     }

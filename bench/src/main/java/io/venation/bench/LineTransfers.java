@@ -1,11 +1,13 @@
 package io.venation.bench;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.aeron.driver.Configuration;
 import io.venation.bench.EmulatedLine.Command;
 import io.venation.bench.EmulatedLine.Site;
 import io.venation.cli.Interruption;
 import io.venation.frame.LatticeFrame;
 import io.venation.journal.JournalDirectory;
+import io.venation.nativehash.ProcessDirectory;
 import io.venation.security.KeyDirectory;
 import io.venation.security.TrustedNode;
 import java.io.IOException;
@@ -18,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Measures transfers from site A to site B of an emulated line. Each measurement uses a new line, which loses the same
@@ -30,11 +31,16 @@ final class LineTransfers {
     /** TCP cubic needs a quarter of an hour for 200 MB if 1 % of the packets are lost. Its rate is known earlier. */
     private static final long TCP_LIMIT_NS = TimeUnit.SECONDS.toNanos(30);
 
+    private static final int DEFAULT_RMEM_MAX = 212_992;
+
     private final Path folder;
     private final Path emulator;
     private final Path file;
     private final Path smallFile;
     private final long byteCount;
+    /** Roots of the small and the large file in the served store; empty before it is needed. */
+    private List<String> roots = List.of();
+
     private int lineCount;
     private long sendEndNs;
 
@@ -97,6 +103,15 @@ final class LineTransfers {
         }
     }
 
+    /** Returns the bytes per second of {@code venation send --open} on machines whose socket buffers nobody has enlarged. */
+    double sendWithSmallBuffers(final LineSettings settings, final int seed) throws IOException, InterruptedException {
+        try (EmulatedLine line = line(settings, seed)) {
+            // A namespace has no rmem_max of its own, so the driver requests the size that the default allows.
+            line.setJavaOption("-D" + Configuration.SOCKET_RCVBUF_LENGTH_PROP_NAME + "=" + DEFAULT_RMEM_MAX);
+            return byteCount / sendSeconds(line, true);
+        }
+    }
+
     private double sendSeconds(final EmulatedLine line, final boolean isOpen) throws IOException, InterruptedException {
         final String address = Site.B.address() + ":" + PORT;
         final Path inbox = folder.resolve("inbox");
@@ -151,17 +166,29 @@ final class LineTransfers {
         final String address = Site.A.address() + ":" + PORT;
         final String source = folder.resolve("source").toString();
         final String target = folder.resolve("target").toString();
+        final String smallTarget = folder.resolve("small-target").toString();
+        final String keys = keysOption(Site.B);
         try (EmulatedLine line = line(settings, seed)) {
-            line.startVenation(Site.A, "store", "put", file.toString(), "--store", source)
-                    .output();
+            if (roots.isEmpty()) {
+                roots = List.of(put(line, smallFile, source), put(line, file, source));
+            }
             line.startVenation(Site.A, "store", "serve", keysOption(Site.A), "--store", source, "--listen", address)
                     .awaitGreeting("until interrupted");
+            line.startVenation(Site.B, "snapshot", "sync", keys, address, smallTarget, roots.getFirst())
+                    .output();
             return byteCount
                     / seconds(line.startVenation(
-                            Site.B, "snapshot", "sync", keysOption(Site.B), address, target, "--json"));
+                            Site.B, "snapshot", "sync", keys, address, target, roots.getLast(), "--json"));
         } finally {
-            Machine.run("rm", "-rf", source, target);
+            Machine.run("rm", "-rf", smallTarget, target);
         }
+    }
+
+    /** Stores a file, and returns its root. */
+    private static String put(final EmulatedLine line, final Path content, final String store)
+            throws IOException, InterruptedException {
+        final Command put = line.startVenation(Site.A, "store", "put", content.toString(), "--store", store, "--json");
+        return (String) JSON.std.mapFrom(put.output()).get("root");
     }
 
     /**
@@ -192,16 +219,16 @@ final class LineTransfers {
      * @param bytesPerSecond payload.
      * @param seconds        duration.
      * @param parity         datagrams for each parity datagram, 0 for none.
-     * @return the 50th and the 99th percentile in nanoseconds.
      */
-    long[] delay(final LineSettings settings, final long bytesPerSecond, final int seconds, final int parity)
+    LinkDelay.Result delay(final LineSettings settings, final long bytesPerSecond, final int seconds, final int parity)
             throws IOException, InterruptedException {
         final String address = Site.A.address() + ":" + PORT;
-        final String source = folder.resolve("journal-a").toString();
-        final String sink = folder.resolve("journal-b").toString();
         final long framesPerSecond = Math.max(1, bytesPerSecond / LatticeFrame.LENGTH);
         final String frameCount = Long.toString(framesPerSecond * seconds);
-        try (EmulatedLine line = line(settings, 1)) {
+        try (ProcessDirectory disk = ProcessDirectory.create(Path.of(System.getProperty("java.io.tmpdir")));
+                EmulatedLine line = line(settings, 1)) {
+            final String source = disk.path().resolve("journal-a").toString();
+            final String sink = disk.path().resolve("journal-b").toString();
             final List<String> words =
                     new ArrayList<>(List.of("link", "source", keysOption(Site.A), source, "--listen", address));
             if (parity > 0) {
@@ -216,13 +243,10 @@ final class LineTransfers {
             }
             final String delayed = LinkDelay.class.getName();
             final Command reader = line.startJava(Site.B, delayed, "read", sink, frameCount);
-            line.startJava(Site.A, delayed, "write", source, frameCount, Long.toString(framesPerSecond))
-                    .output();
-            return Stream.of(reader.output().strip().split(" "))
-                    .mapToLong(Long::parseLong)
-                    .toArray();
-        } finally {
-            Machine.run("rm", "-rf", source, sink);
+            reader.awaitGreeting("reading");
+            final Command writer =
+                    line.startJava(Site.A, delayed, "write", source, frameCount, Long.toString(framesPerSecond));
+            return LinkDelay.Result.of(writer.output(), reader.output());
         }
     }
 
