@@ -19,6 +19,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -127,10 +128,14 @@ public final class TestLink implements AutoCloseable {
         }
     }
 
-    /** Drives a sender until its transfer has ended. */
+    /** Drives a sender until its transfer has ended. Fails if it stands still, but not if the disk is slow. */
     TransferSummary finish(final SendAgent sender) throws Exception {
         final int before = received.size();
-        Turns.until(() -> sender.summary() != null && received.size() > before, sender, receiver);
+        final BooleanSupplier hasEnded = () -> sender.summary() != null && received.size() > before;
+        while (!hasEnded.getAsBoolean()) {
+            final long sentBytes = sender.sentBytes();
+            Turns.until(() -> hasEnded.getAsBoolean() || sender.sentBytes() > sentBytes, sender, receiver);
+        }
         return sender.summary();
     }
 
