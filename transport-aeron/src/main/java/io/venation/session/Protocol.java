@@ -23,7 +23,7 @@ public record Protocol(
 
     /** Direction of the sealed frames of a session. */
     public enum Frames {
-        /** The client sends frames. */
+        /** The client sends frames, after the handshake. The server can discard earlier ones. */
         TO_SERVER,
         /** The server sends frames. */
         TO_CLIENT

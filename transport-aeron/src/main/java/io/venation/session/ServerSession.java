@@ -172,6 +172,11 @@ final class ServerSession extends Session {
         return image.correlationId();
     }
 
+    /** Returns whether the session reads a frame stream now, or will read it after its handshake. */
+    boolean needs(final Image frames) {
+        return !isEnded() && hasHandshake() && framesSessionId == frames.sessionId();
+    }
+
     boolean isReading(final Image frames) {
         return frameImage != null && frameImage.correlationId() == frames.correlationId();
     }

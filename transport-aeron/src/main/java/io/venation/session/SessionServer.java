@@ -2,11 +2,13 @@ package io.venation.session;
 
 import io.aeron.Image;
 import io.aeron.Subscription;
+import io.aeron.logbuffer.BlockHandler;
 import io.venation.aeron.ChannelKeys;
 import io.venation.codec.session.FailureCode;
 import io.venation.receipt.Suite;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.agrona.CloseHelper;
@@ -16,8 +18,16 @@ import org.agrona.concurrent.AgentTerminationException;
 /**
  * Accepts the sessions of one protocol on one endpoint. Each control stream is an Aeron image with its own {@link
  * Session} and its own handler. One thread drives {@link #doWork()}.
+ *
+ * <p>Aeron keeps the terms of an image until the subscriber has read all its data, also after the timeout of its sender. The
+ * server therefore discards the data that no session will read.
  */
 public final class SessionServer implements AutoCloseable {
+    /** Each discard opens the window of a sender that still runs. It must not fill its line with data for nobody. */
+    private static final long DISCARD_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final BlockHandler IGNORE = (buffer, offset, length, sessionId, termId) -> {};
+
     private final SessionContext context;
     private final Protocol protocol;
     private final Options options;
@@ -30,8 +40,11 @@ public final class SessionServer implements AutoCloseable {
 
     private final Long2ObjectHashMap<ServerSession> sessions = new Long2ObjectHashMap<>();
     private final Consumer<Image> acceptImage = this::accept;
+    private final Consumer<Image> acceptOrDiscardImage = this::acceptOrDiscard;
+    private final Consumer<Image> discardFrameImage = this::discardUnneededFrames;
     private final List<ServerSession> ended = new ArrayList<>();
     private int openCount;
+    private long discardedNs;
 
     /**
      * Contains the settings of a server.
@@ -61,6 +74,7 @@ public final class SessionServer implements AutoCloseable {
         this.protocol = protocol;
         this.options = options;
         this.handlers = handlers;
+        discardedNs = context.clock().nanoTime();
         listener = context.hasNoKeys(endpoint) ? null : context.nodes().listen(endpoint);
         Subscription first = null;
         try {
@@ -102,6 +116,14 @@ public final class SessionServer implements AutoCloseable {
             ended.forEach(this::remove);
             ended.clear();
         }
+        final long nowNs = context.clock().nanoTime();
+        if (nowNs - discardedNs >= DISCARD_INTERVAL_NS) {
+            discardedNs = nowNs;
+            control.forEachImage(acceptOrDiscardImage);
+            if (frames != null) {
+                frames.forEachImage(discardFrameImage);
+            }
+        }
         return work;
     }
 
@@ -116,6 +138,33 @@ public final class SessionServer implements AutoCloseable {
             sessions.put(
                     image.correlationId(), new ServerSession(this, context, protocol, image, connection, handlers));
         }
+    }
+
+    private void acceptOrDiscard(final Image image) {
+        accept(image); // it can have arrived during this turn
+        final ServerSession session = sessions.get(image.correlationId());
+        if (session == null || session.isEnded()) {
+            discard(image);
+        }
+    }
+
+    private void discardUnneededFrames(final Image image) {
+        for (final ServerSession session : sessions.values()) {
+            if (session.needs(image)) {
+                return;
+            }
+        }
+        discard(image);
+    }
+
+    /** Skips the data that has arrived. That is less than a term, but a sender can add more meanwhile. */
+    private static void discard(final Image image) {
+        int leftBytes = image.termBufferLength();
+        int length;
+        do {
+            length = image.blockPoll(IGNORE, image.termBufferLength());
+            leftBytes -= length;
+        } while (length > 0 && leftBytes > 0);
     }
 
     private void remove(final ServerSession session) {
