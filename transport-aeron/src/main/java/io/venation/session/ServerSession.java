@@ -152,7 +152,7 @@ final class ServerSession extends Session {
     int turn() {
         final int work = doWork();
         if (isEnded()) {
-            if (hasPlace) {
+            if (hasPlace && !hasAbandonedTerms()) {
                 hasPlace = false;
                 server.leave();
             }
@@ -163,9 +163,14 @@ final class ServerSession extends Session {
         return work;
     }
 
+    /** The terms of a killed sender stay in shared memory until Aeron's timeout, so its session counts until then. */
+    private boolean hasAbandonedTerms() {
+        return isAbandoned() && frameImage != null && !frameImage.isClosed();
+    }
+
     /** Returns whether the session has ended and its stream is closed, so that the server can remove it. */
     boolean isOver() {
-        return isEnded() && image.isClosed();
+        return isEnded() && !hasPlace && image.isClosed();
     }
 
     long imageId() {

@@ -73,6 +73,7 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     private SessionException unreported;
 
     private boolean isEndedByPeer;
+    private boolean isAbandoned;
 
     Session(
             final SessionContext context,
@@ -381,6 +382,7 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
             return;
         }
         state = State.ENDED;
+        isAbandoned = !isEndedByPeer && failure != null && failure.code() == FailureCode.INTERRUPTED;
         progressed();
         handler.release();
         unreported = isEndedByPeer ? null : failure;
@@ -400,6 +402,11 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
             unreported = null;
         }
         return writer.flush() == 1;
+    }
+
+    /** Returns whether the session was interrupted without a message from the peer, which may have been killed. */
+    final boolean isAbandoned() {
+        return isAbandoned;
     }
 
     /** Returns whether the streams of an ended session are still needed. */

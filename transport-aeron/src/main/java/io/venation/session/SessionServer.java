@@ -49,7 +49,8 @@ public final class SessionServer implements AutoCloseable {
     /**
      * Contains the settings of a server.
      *
-     * @param sessionLimit largest number of simultaneous sessions, ≥ 1.
+     * @param sessionLimit largest number of simultaneous sessions, ≥ 1. If a client that sends frames vanishes, its session
+     *                     counts until Aeron closes the frame stream.
      * @param suite        of the frames that the server sends; null if it sends none.
      * @param mtu          bytes of a datagram of these frames, 0 to choose it by the client's host.
      */
