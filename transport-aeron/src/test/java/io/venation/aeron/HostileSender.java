@@ -1,5 +1,6 @@
 package io.venation.aeron;
 
+import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
@@ -82,6 +83,16 @@ final class HostileSender implements AutoCloseable {
     /** Sends the first bytes of the datagram. */
     void send(final int length) throws IOException {
         channel.send(bytes.clear().limit(length), target);
+    }
+
+    /** Waits for the next answer of the receiver that has this type, and returns it. */
+    UnsafeBuffer receive(final int type) throws IOException {
+        final ByteBuffer answer = ByteBuffer.allocate(DATAGRAM_LIMIT);
+        final UnsafeBuffer message = new UnsafeBuffer(answer);
+        do {
+            channel.receive(answer.clear());
+        } while (FrameDescriptor.frameType(message, 0) != type);
+        return message;
     }
 
     @Override

@@ -1,0 +1,167 @@
+package io.venation.aeron;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.aeron.Publication;
+import io.aeron.Subscription;
+import io.aeron.logbuffer.LogBufferDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.NakFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
+import io.venation.transfer.Turns;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.DatagramChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests how each end of a line counts the bytes that {@link ZeroTail} omits. The test plays the other end. */
+@Timeout(30)
+final class OmittedBytesTest {
+    private static final int HEADER_LENGTH = DataHeaderFlyweight.HEADER_LENGTH;
+    /** Bytes of a datagram in its term, and on the line. */
+    private static final int FULL_LENGTH = 1_024;
+
+    private static final int TRIMMED_LENGTH = 256;
+
+    private static final int TERM_LENGTH = 2 * 1024 * 1024;
+    private static final long ROUND_TRIP_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** Bytes of the term. The sender records omitted bytes for parts of a term, and sends only whole datagrams. */
+    private static final int TOLERANCE = 16 * FULL_LENGTH;
+
+    private static EmbeddedDriver driver;
+
+    @BeforeAll
+    static void launch() throws IOException {
+        System.setProperty(LineOptions.LOOPBACK_PROPERTY, "true");
+        driver = EmbeddedDriver.launch(LineOptions.ofProperties(), EmbeddedDriver.LINE_SILENCE_NS);
+    }
+
+    @AfterAll
+    static void close() {
+        System.clearProperty(LineOptions.LOOPBACK_PROPERTY);
+        driver.close();
+    }
+
+    private static UnsafeBuffer payload() {
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[FULL_LENGTH - HEADER_LENGTH]);
+        payload.setMemory(0, TRIMMED_LENGTH - HEADER_LENGTH, (byte) 1);
+        return payload;
+    }
+
+    @Test
+    void shouldTakeOmittedBytesForReceived() throws Exception {
+        final InetSocketAddress target = new InetSocketAddress("127.0.0.1", FreePort.find());
+        try (Subscription subscription =
+                        driver.aeron().addSubscription("aeron:udp?endpoint=127.0.0.1:" + target.getPort(), 1);
+                HostileSender sender = new HostileSender("127.0.0.1", target, 1)) {
+            sender.setup();
+            sender.receive(HeaderFlyweight.HDR_TYPE_SM);
+            Turns.until(subscription::isConnected);
+            sendTrimmed(sender, 0);
+            // This datagram aims at the omitted bytes. It also leaves other bytes than zeros in the receiver's buffer.
+            sender.header(0, HeaderFlyweight.HDR_TYPE_DATA, 2 * TRIMMED_LENGTH, TRIMMED_LENGTH);
+            sender.datagram.setMemory(HEADER_LENGTH, 2 * TRIMMED_LENGTH - HEADER_LENGTH, (byte) -1);
+            sender.send(2 * TRIMMED_LENGTH);
+            sendTrimmed(sender, 2 * FULL_LENGTH);
+
+            final NakFlyweight request = new NakFlyweight(sender.receive(HeaderFlyweight.HDR_TYPE_NAK));
+            assertEquals(List.of(FULL_LENGTH, FULL_LENGTH), List.of(request.termOffset(), request.length()));
+            final UnsafeBuffer report = sender.receive(HeaderFlyweight.HDR_TYPE_SM);
+            assertEquals(3 * FULL_LENGTH, report.getInt(LineReport.TERM_OFFSET_OFFSET, ByteOrder.LITTLE_ENDIAN));
+            assertEquals(
+                    4 * TRIMMED_LENGTH + 3 * LineReport.PACKET_OVERHEAD,
+                    report.getLong(LineReport.ARRIVED_BYTES_OFFSET, ByteOrder.LITTLE_ENDIAN));
+
+            sendTrimmed(sender, FULL_LENGTH);
+            final List<byte[]> messages = new ArrayList<>();
+            Turns.until(() -> {
+                subscription.poll(
+                        (buffer, offset, length, header) -> {
+                            messages.add(new byte[length]);
+                            buffer.getBytes(offset, messages.getLast());
+                        },
+                        1);
+                return messages.size() == 3;
+            });
+            messages.forEach(message -> assertArrayEquals(payload().byteArray(), message));
+        }
+    }
+
+    private static void sendTrimmed(final HostileSender sender, final int termOffset) throws IOException {
+        sender.header(0, HeaderFlyweight.HDR_TYPE_DATA, FULL_LENGTH, termOffset);
+        sender.datagram.putBytes(HEADER_LENGTH, payload().byteArray());
+        sender.send(TRIMMED_LENGTH);
+    }
+
+    /** The receiver reports an arrival only when the sender has stopped. The last window ends in the second term. */
+    @Test
+    void shouldFillTheWindowOnlyWithBytesOnTheLine() throws Exception {
+        final LineRate rate = new LineRate(1, 1, 0);
+        rate.onRoundTrip(ROUND_TRIP_NS, 0);
+        final long spanLength = rate.windowLength() * FULL_LENGTH / TRIMMED_LENGTH;
+        try (DatagramChannel receiver = DatagramChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
+                Publication publication = driver.aeron()
+                        .addExclusivePublication(
+                                "aeron:udp?term-length=" + TERM_LENGTH + "|mtu=" + FULL_LENGTH + "|endpoint=127.0.0.1:"
+                                        + receiver.socket().getLocalPort(),
+                                2)) {
+            final SocketAddress sender = receiver.receive(ByteBuffer.allocate(FULL_LENGTH));
+            long arrivedPosition = 0;
+            while (arrivedPosition < TERM_LENGTH) {
+                receiver.send(report(publication, arrivedPosition), sender);
+                final long windowEnd = arrivedPosition + spanLength;
+                final UnsafeBuffer payload = payload();
+                Turns.until(() -> publication.offer(payload) > windowEnd + 2 * TOLERANCE);
+                long stopPosition;
+                do {
+                    stopPosition = nextHeartbeat(receiver, publication);
+                } while (stopPosition < windowEnd - TOLERANCE);
+                assertTrue(stopPosition <= windowEnd + TOLERANCE, "position=" + stopPosition + " window=" + windowEnd);
+                arrivedPosition = stopPosition;
+            }
+        }
+    }
+
+    /** Returns a report without a rate, so that the window keeps its length. */
+    private static ByteBuffer report(final Publication publication, final long position) {
+        final int termId = publication.initialTermId() + (int) (position / TERM_LENGTH);
+        final int termOffset = (int) (position % TERM_LENGTH);
+        final ByteBuffer bytes = ByteBuffer.allocateDirect(LineReport.END);
+        final StatusMessageFlyweight status = new StatusMessageFlyweight(bytes);
+        status.version(HeaderFlyweight.CURRENT_VERSION)
+                .headerType(HeaderFlyweight.HDR_TYPE_SM)
+                .frameLength(StatusMessageFlyweight.HEADER_LENGTH);
+        status.sessionId(publication.sessionId())
+                .streamId(publication.streamId())
+                .consumptionTermId(termId)
+                .consumptionTermOffset(termOffset)
+                .receiverWindowLength(TERM_LENGTH / 2);
+        LineReport.write(status, 0, 0, ROUND_TRIP_NS, termId, termOffset);
+        return bytes;
+    }
+
+    /** Waits until the sender has stopped, and returns its position. */
+    private static long nextHeartbeat(final DatagramChannel receiver, final Publication publication)
+            throws IOException {
+        final ByteBuffer bytes = ByteBuffer.allocate(FULL_LENGTH);
+        final DataHeaderFlyweight header = new DataHeaderFlyweight(bytes);
+        do {
+            receiver.receive(bytes.clear());
+        } while (header.headerType() != HeaderFlyweight.HDR_TYPE_DATA || header.frameLength() != 0);
+        return LogBufferDescriptor.computePosition(
+                header.termId(), header.termOffset(), publication.positionBitsToShift(), publication.initialTermId());
+    }
+}
