@@ -89,6 +89,22 @@ public final class BenchLinkCommand implements VenationCommand {
     private double reordered;
 
     @Option(
+            names = "--outage",
+            paramLabel = "TIME",
+            defaultValue = "0s",
+            converter = LineUnit.Time.class,
+            description = "Duration of an outage, in which both directions lose all packets (default: no outages).")
+    private long outageNs;
+
+    @Option(
+            names = "--outage-every",
+            paramLabel = "TIME",
+            defaultValue = "10s",
+            converter = LineUnit.Time.class,
+            description = "Each period of this length contains one outage, at a random time (default ${DEFAULT-VALUE}).")
+    private long outagePeriodNs;
+
+    @Option(
             names = "--mb",
             paramLabel = "N",
             defaultValue = "200",
@@ -158,6 +174,11 @@ public final class BenchLinkCommand implements VenationCommand {
             throw new ParameterException(
                     spec.commandLine(), "--burst, --mb, --rounds and --seconds must be at least 1");
         }
+        if (outageNs >= outagePeriodNs) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--outage=" + outageNs / 1e9 + "s: must be shorter than --outage-every=" + outagePeriodNs / 1e9 + "s");
+        }
         final String cause = EmulatedLine.unavailabilityCause();
         if (cause != null) {
             throw new CommandFailure(cause);
@@ -186,7 +207,8 @@ public final class BenchLinkCommand implements VenationCommand {
     }
 
     private List<LineSettings> lines() {
-        final LineSettings line = new LineSettings(bytesPerSecond, roundTripNs, queueNs, loss, burst, reordered);
+        final LineSettings line = new LineSettings(
+                bytesPerSecond, roundTripNs, queueNs, loss, burst, reordered, outageNs, outagePeriodNs);
         if (!all) {
             return List.of(line);
         }

@@ -168,7 +168,7 @@ final class EmulatedLine implements AutoCloseable {
      * @param program  the compiled emulator.
      * @param folder   for the output of commands.
      * @param settings of the line.
-     * @param seed     of the random losses. The same seed loses the same packets.
+     * @param seed     of the random losses and outages. The same seed loses the same packets, and has outages at the same times.
      * @return the line.
      */
     static EmulatedLine start(final Path program, final Path folder, final LineSettings settings, final int seed)

@@ -14,8 +14,18 @@ import java.util.Map;
  * @param loss           share of lost packets, 0..1.
  * @param burst          number of packets that are lost in a row, ≥ 1.
  * @param reordered      share of packets that arrive after later ones, 0..1.
+ * @param outageNs       time for which the line delivers nothing; 0 for no outages.
+ * @param outagePeriodNs each period of this length contains one outage, at a random time; more than {@code outageNs}.
  */
-record LineSettings(long bytesPerSecond, long roundTripNs, long queueNs, double loss, int burst, double reordered) {
+record LineSettings(
+        long bytesPerSecond,
+        long roundTripNs,
+        long queueNs,
+        double loss,
+        int burst,
+        double reordered,
+        long outageNs,
+        long outagePeriodNs) {
     /** Returns the arguments of {@code line run}. */
     List<String> arguments(final int seed) {
         return List.of(
@@ -25,12 +35,15 @@ record LineSettings(long bytesPerSecond, long roundTripNs, long queueNs, double 
                 Double.toString(loss),
                 Integer.toString(burst),
                 Double.toString(reordered),
+                Long.toString(outageNs),
+                Long.toString(outagePeriodNs),
                 Integer.toString(seed));
     }
 
-    /** Returns a line with the same delay and queue. */
+    /** Returns a line with the same delay, queue and outages. */
     LineSettings with(final int megabits, final double otherLoss, final int otherBurst, final double late) {
-        return new LineSettings(megabits * 125_000L, roundTripNs, queueNs, otherLoss, otherBurst, late);
+        return new LineSettings(
+                megabits * 125_000L, roundTripNs, queueNs, otherLoss, otherBurst, late, outageNs, outagePeriodNs);
     }
 
     Map<String, Object> toMap() {
@@ -41,6 +54,10 @@ record LineSettings(long bytesPerSecond, long roundTripNs, long queueNs, double 
         fields.put("loss_percent", loss * 100);
         fields.put("burst", burst);
         fields.put("reordered_percent", reordered * 100);
+        if (outageNs > 0) {
+            fields.put("outage_ms", outageNs / 1e6);
+            fields.put("outage_every_ms", outagePeriodNs / 1e6);
+        }
         return fields;
     }
 
@@ -53,6 +70,9 @@ record LineSettings(long bytesPerSecond, long roundTripNs, long queueNs, double 
                         roundTripNs / 1e6,
                         loss * 100)
                 + (burst > 1 ? " in bursts of " + burst : "")
-                + (reordered > 0 ? String.format(Locale.ROOT, ", reordered %.3g %%", reordered * 100) : "");
+                + (reordered > 0 ? String.format(Locale.ROOT, ", reordered %.3g %%", reordered * 100) : "")
+                + (outageNs > 0
+                        ? String.format(Locale.ROOT, ", outage of %.3g s every %.3g s", outageNs / 1e9, outagePeriodNs / 1e9)
+                        : "");
     }
 }

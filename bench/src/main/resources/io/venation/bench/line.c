@@ -1,6 +1,6 @@
 /* Emulates a long line between two network namespaces, for every IP protocol. Needs root.
  *
- *   line run RATE DELAY QUEUE LOSS BURST LATE SEED
+ *   line run RATE DELAY QUEUE LOSS BURST LATE OUTAGE PERIOD SEED
  *   line exec NAMESPACE COMMAND...
  *
  * `run` creates the namespaces, each with an interface `line`, and prints their paths. Then it forwards packets until its
@@ -14,6 +14,8 @@
  *   LOSS   share of the packets that are lost behind the queue, 0..1
  *   BURST  number of packets that are lost in a row
  *   LATE   share of the packets that arrive 2 ms later, behind the packets after them
+ *   OUTAGE nanoseconds for which both directions deliver nothing; 0 for no outages
+ *   PERIOD nanoseconds, more than OUTAGE; each period since the start contains one outage, at a random time
  *   SEED   of the random numbers
  */
 #define _GNU_SOURCE
@@ -62,7 +64,8 @@ typedef struct {
 } direction;
 
 static double bytes_per_ns, loss, late;
-static int64_t delay_ns, queue_bytes;
+static int64_t delay_ns, queue_bytes, outage_ns, period_ns, first_period_ns;
+static uint64_t seed;
 static int burst;
 
 static void fail(const char *what) {
@@ -81,6 +84,18 @@ static double uniform(direction *d) { /* xorshift64* */
     d->random ^= d->random << 25;
     d->random ^= d->random >> 27;
     return (double)((d->random * 2685821657736338717ULL) >> 11) / 9007199254740992.0;
+}
+
+/* Returns whether a time is in an outage. Only the seed determines the outages, so traffic does not move them. */
+static int is_cut(int64_t t) {
+    if (outage_ns == 0) return 0;
+    int64_t elapsed_ns = t - first_period_ns;
+    uint64_t x = ((seed << 32) + (uint64_t)(elapsed_ns / period_ns)) * 0x9e3779b97f4a7c15ULL; /* splitmix64 */
+    x = (x ^ x >> 30) * 0xbf58476d1ce4e5b9ULL;
+    x = (x ^ x >> 27) * 0x94d049bb133111ebULL;
+    int64_t begin_ns = (int64_t)((x ^ x >> 31) % (uint64_t)(period_ns - outage_ns));
+    int64_t offset_ns = elapsed_ns % period_ns;
+    return offset_ns >= begin_ns && offset_ns < begin_ns + outage_ns;
 }
 
 /* Creates a namespace, prints its path and returns the device that carries its packets. */
@@ -139,7 +154,7 @@ static int64_t deliver(fifo *f, int out, int64_t t) {
     while (f->tail != f->head) {
         packet *p = &f->slots[f->tail % SLOTS];
         if (p->due_ns > t) return p->due_ns;
-        if (write(out, p->bytes, (size_t)p->length) < 0) { /* the interface is full: the packet is lost */
+        if (!is_cut(p->due_ns) && write(out, p->bytes, (size_t)p->length) < 0) { /* the interface is full: the packet is lost */
         }
         f->tail++;
     }
@@ -153,7 +168,10 @@ static int run(char **arguments) {
     loss = atof(arguments[3]);
     burst = atoi(arguments[4]);
     late = atof(arguments[5]);
-    uint64_t seed = strtoull(arguments[6], NULL, 10);
+    outage_ns = atoll(arguments[6]);
+    period_ns = atoll(arguments[7]);
+    seed = strtoull(arguments[8], NULL, 10);
+    first_period_ns = now();
     int a = create_site(), b = create_site();
     direction d[2] = {{.in = a, .out = b, .random = seed * 0x9e3779b97f4a7c15ULL + 1},
                       {.in = b, .out = a, .random = seed * 0xbf58476d1ce4e5b9ULL + 7}};
@@ -200,8 +218,9 @@ static int exec_in(const char *path, char **command) {
 }
 
 int main(int count, char **arguments) {
-    if (count == 9 && !strcmp(arguments[1], "run")) return run(arguments + 2);
+    if (count == 11 && !strcmp(arguments[1], "run")) return run(arguments + 2);
     if (count > 3 && !strcmp(arguments[1], "exec")) return exec_in(arguments[2], arguments + 3);
-    fprintf(stderr, "usage: line run RATE DELAY QUEUE LOSS BURST LATE SEED | line exec NAMESPACE COMMAND...\n");
+    fprintf(stderr, "usage: line run RATE DELAY QUEUE LOSS BURST LATE OUTAGE PERIOD SEED\n"
+                    "       line exec NAMESPACE COMMAND...\n");
     return 2;
 }

@@ -38,6 +38,10 @@ final class BenchProcessTest {
                 "10ms",
                 "--loss",
                 "0.1%",
+                "--outage",
+                "20ms",
+                "--outage-every",
+                "1s",
                 "--mb",
                 "3",
                 "--variants",
@@ -60,6 +64,10 @@ final class BenchProcessTest {
                         "parity 0",
                         "parity 10"),
                 rows.stream().map(row -> ((Map<?, ?>) row).get("variant")).toList());
+        for (final Object row : rows) {
+            assertEquals(20.0, ((Map<?, ?>) row).get("outage_ms"));
+            assertEquals(1_000.0, ((Map<?, ?>) row).get("outage_every_ms"));
+        }
     }
 
     /** Interrupts a benchmark when it, or a command that it has started, runs a media driver. */
