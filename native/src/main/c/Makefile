@@ -21,13 +21,14 @@ ISAS := $(or $(ISAS_$(ARCH)),portable)
 FLAGS_avx2 := -mavx2
 FLAGS_avx512 := -mavx512f -mavx512bw -mavx512dq -mavx512vl
 FLAGS_r96_avx2 := -mprfchw
-FLAGS_r96_avx512 := -mavx512vpopcntdq -mprfchw
+FLAGS_r96_avx512 := -mprfchw
+FLAGS_r96_gfni_avx512 := -mgfni -mavx512vbmi -mavx512vpopcntdq -mprfchw
 # without -fno-tree-vectorize, gcc puts pairs of Keccak lanes into vectors, which is 10 % slower
 FLAGS_keccak_bmi := -mbmi -mbmi2 -fno-tree-vectorize
 FLAGS_keccak_neon_sha3 := -march=armv8.2-a+sha3
 
 BASELINE_CPU_aarch64 := cortex-a57
-KERNELS_x86_64 := keccak_bmi keccak_lone_avx512
+KERNELS_x86_64 := keccak_bmi keccak_lone_avx512 r96_gfni_avx512
 KERNELS_aarch64 := keccak_neon_sha3
 KERNELS := $(foreach algorithm,blake3 keccak r96,$(ISAS:%=$(algorithm)_%)) $(KERNELS_$(ARCH)) identify receipts sealed_frames \
     dispatch

@@ -23,8 +23,7 @@ static _Atomic int selected;
 
 static const struct kernels PORTABLE_BMI = KERNELS_OF(portable, sha3_messages_bmi, r96_histograms_portable);
 static const struct kernels AVX2 = KERNELS_OF(avx2, sha3_messages_avx2, r96_histograms_avx2);
-static const struct kernels AVX512 = KERNELS_OF(avx512, sha3_messages_avx512, r96_histograms_avx2);
-static const struct kernels AVX512_POPCOUNT = KERNELS_OF(avx512, sha3_messages_avx512, r96_histograms_avx512);
+static const struct kernels AVX512 = KERNELS_OF(avx512, sha3_messages_avx512, r96_histograms_avx512);
 static const struct kernels AVX512_GFNI = KERNELS_OF(avx512, sha3_messages_avx512, r96_histograms_avx512_gfni);
 
 /* Bits of XCR0: the operating system saves the YMM or ZMM registers at a context switch. */
@@ -60,9 +59,7 @@ static void detect(void)
     if (!has(saved, SAVES_ZMM) || !has(b, bit_AVX512F | bit_AVX512BW | bit_AVX512DQ | bit_AVX512VL)) {
         return;
     }
-    kernels_by_isa[ISA_AVX512] = !has(c, bit_AVX512VPOPCNTDQ)           ? &AVX512
-                                 : has(c, bit_GFNI | bit_AVX512VBMI) ? &AVX512_GFNI
-                                                                     : &AVX512_POPCOUNT;
+    kernels_by_isa[ISA_AVX512] = has(c, bit_AVX512VPOPCNTDQ | bit_GFNI | bit_AVX512VBMI) ? &AVX512_GFNI : &AVX512;
 }
 
 #elif defined(__aarch64__)
