@@ -22,7 +22,8 @@
   21  node                transport-aeron  admission to a network, and control of a node
   22  cluster             transport-aeron  frames and receipts of the ledger
 
-  Only messages on networks start with a message header. To change a schema, append fields with sinceVersion and
+  Messages on networks and the state files of nodes start with a message header.
+  To change a schema, append fields with sinceVersion and
   increase the version. A receiver decodes a message by the version and block length in its header.
 -->
 <types>

@@ -18,7 +18,7 @@ record CommandFrame(Digest node, long number, byte[] entry, Signature signature)
     /** Longest entry in bytes: a receipt and a whole frame. */
     static final int ENTRY_LIMIT = 12_416;
 
-    /** Returns the id of the frame: BLAKE3 of the node, the number and the entry. */
+    /** Returns the id of the frame: BLAKE3 of the node, the entry and the number. */
     Digest id() {
         return id(node, number, entry);
     }

@@ -101,7 +101,7 @@ public final class JournalControl implements AutoCloseable {
     }
 
     /** Creates the file, and keeps the values of an existing one. */
-    static JournalControl create(final Path directory, final SegmentHeader header, final StoreFiles files)
+    static synchronized JournalControl create(final Path directory, final SegmentHeader header, final StoreFiles files)
             throws IOException {
         final Path path = directory.resolve(NAME);
         try (FileChannel channel =
@@ -116,7 +116,7 @@ public final class JournalControl implements AutoCloseable {
     }
 
     /** Returns whether the creation of the file was interrupted: {@link #create} writes its first page last. */
-    static boolean isUnfinished(final Path path) throws IOException {
+    static synchronized boolean isUnfinished(final Path path) throws IOException {
         final ByteBuffer page = ByteBuffer.allocate(SegmentHeader.PAGE_LENGTH);
         try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.READ)) {
             StoreFiles.read(channel, page, 0);
@@ -126,7 +126,7 @@ public final class JournalControl implements AutoCloseable {
     }
 
     /** Maps the file. Returns null if it is missing or damaged. */
-    static JournalControl openOrNull(final Path directory) throws IOException {
+    static synchronized JournalControl openOrNull(final Path directory) throws IOException {
         final Path path = directory.resolve(NAME);
         final boolean isWritable = Files.isWritable(path);
         try (FileChannel channel = isWritable
@@ -417,7 +417,8 @@ public final class JournalControl implements AutoCloseable {
         }
         final long timeMs = written - sequence <= TIME_COUNT
                 ? get(timeOffset(sequence))
-                : SegmentFiles.modifiedMs(directory, header.segmentOf(sequence));
+                : SegmentFiles.modifiedMs(
+                        directory, header.segmentOf(Math.max(sequence, first()))); // its own segment can be deleted
         return timeMs == 0 ? 0 : Math.max(0, nowMs - timeMs);
     }
 
@@ -432,7 +433,9 @@ public final class JournalControl implements AutoCloseable {
      * @return its entry, new if there was none. If all are in use, the new entry replaces an unreachable peer.
      */
     public PeerStatus peer(final String name) {
-        synchronized (JournalControl.class) { // the system's lock excludes other processes, but not other threads
+        // The system's lock excludes other processes, but not other threads. It also ends if any thread closes this
+        // file.
+        synchronized (JournalControl.class) {
             try (FileChannel file = StoreFiles.open(directory.resolve(NAME), StandardOpenOption.WRITE)) {
                 file.lock(); // until the file is closed
                 return findOrAdd(name);

@@ -106,9 +106,12 @@ public record SegmentHeader(UUID streamId, Suite suite, int segmentFrames, long 
         if ((int) decoder.checksum() != checksum(page) || !isSegment(page.get(0), page.get(1))) {
             return null;
         }
-        if (decoder.version() != VERSION || !Suite.isByte(decoder.suite())) {
+        if (decoder.version() != VERSION) {
             throw new StoreException(
                     path, "has version " + decoder.version() + ". This program reads only version " + VERSION);
+        }
+        if (!Suite.isByte(decoder.suite())) {
+            throw new StoreException(path, "has the unknown suite " + decoder.suite());
         }
         final byte[] head = new byte[ReceiptLayout.DIGEST_LENGTH];
         final byte[] streamId = new byte[2 * Long.BYTES];

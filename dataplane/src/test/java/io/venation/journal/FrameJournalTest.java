@@ -429,6 +429,19 @@ class FrameJournalTest {
         }
     }
 
+    @Test
+    void shouldGiveAFrameThatIsGoneTheAgeOfTheOldestSegment() throws Exception {
+        try (FrameJournal journal = create()) {
+            frames.append(journal, 1);
+            journal.restart(100_000L * NumberedFrames.SEGMENT_FRAMES, new Digest(1, 2, 3, 4));
+            frames.append(journal, 1);
+            journal.force();
+            journal.retain(new Retention(1, Long.MAX_VALUE));
+            final long inAnHourMs = System.currentTimeMillis() + 3_600_000;
+            assertTrue(journal.control().ageMs(directory(), 0, inAnHourMs) > 0);
+        }
+    }
+
     /** The system's clock jumps by 30 days, as after a wrong answer of a time server. */
     @Test
     void shouldDeleteNothingAfterAJumpOfTheClock() throws Exception {
