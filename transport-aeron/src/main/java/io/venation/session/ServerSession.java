@@ -1,6 +1,7 @@
 package io.venation.session;
 
 import io.aeron.Image;
+import io.venation.aeron.EmbeddedDriver;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.codec.session.OpenReplyEncoder;
@@ -11,6 +12,9 @@ import org.agrona.DirectBuffer;
 
 /** The end of a session that accepts it. One thread: that of the {@link SessionServer}. */
 final class ServerSession extends Session {
+    /** Longer than Aeron's timeout on a line. A stream that outlasts it has a sender that runs, and must not keep its place. */
+    private static final long ABANDONED_NS = 5 * EmbeddedDriver.LINE_SILENCE_NS / 2;
+
     private final SessionServer server;
     private final Image image;
     private long sessionId;
@@ -165,7 +169,7 @@ final class ServerSession extends Session {
 
     /** The terms of a killed sender stay in shared memory until Aeron's timeout, so its session counts until then. */
     private boolean hasAbandonedTerms() {
-        return isAbandoned() && frameImage != null && !frameImage.isClosed();
+        return isAbandoned() && frameImage != null && !frameImage.isClosed() && !isLate(ABANDONED_NS);
     }
 
     /** Returns whether the session has ended and its stream is closed, so that the server can remove it. */

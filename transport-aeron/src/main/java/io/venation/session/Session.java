@@ -73,6 +73,7 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     private SessionException unreported;
 
     private boolean isEndedByPeer;
+    private boolean isAllowed;
     private boolean isAbandoned;
 
     Session(
@@ -135,6 +136,7 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
             throw new SessionException(
                     FailureCode.FAILED, refusal, "not allowed. The output there names the missing permission");
         }
+        isAllowed = true;
     }
 
     /** Returns whether both ends are in one process or use the same driver. */
@@ -382,7 +384,7 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
             return;
         }
         state = State.ENDED;
-        isAbandoned = !isEndedByPeer && failure != null && failure.code() == FailureCode.INTERRUPTED;
+        isAbandoned = isAllowed && !isEndedByPeer && failure != null && failure.code() == FailureCode.INTERRUPTED;
         progressed();
         handler.release();
         unreported = isEndedByPeer ? null : failure;
@@ -404,7 +406,7 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
         return writer.flush() == 1;
     }
 
-    /** Returns whether the session was interrupted without a message from the peer, which may have been killed. */
+    /** Returns whether allowed work was interrupted without a message from the peer, which may have been killed. */
     final boolean isAbandoned() {
         return isAbandoned;
     }

@@ -17,6 +17,7 @@ import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Suite;
+import io.venation.security.Permission;
 import io.venation.transfer.Turns;
 import java.io.File;
 import java.util.ArrayList;
@@ -33,11 +34,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows the terms of senders that vanish and leave unread data. For the server, a cut line equals a killed process. */
 final class KilledSenderTest {
-    private static final Protocol PROTOCOL =
-            new Protocol(PositionRequestEncoder.SCHEMA_ID, 1, 1, Protocol.Frames.TO_SERVER, "client", "server", "serve");
+    private static final Protocol PROTOCOL = new Protocol(
+            PositionRequestEncoder.SCHEMA_ID, 1, 1, Protocol.Frames.TO_SERVER, "client", "server", "serve");
     /** Aeron's timeout is twice as long. */
     private static final long DRIVER_SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
     /** By the clock of the test. */
@@ -78,6 +81,7 @@ final class KilledSenderTest {
 
         @Override
         public int onTurn() {
+            session.flush(); // the window of a new stream can open after the first message
             return session.await(SESSION_SILENCE_NS, "has sent nothing");
         }
 
@@ -126,6 +130,7 @@ final class KilledSenderTest {
         assertNull(killed.failure);
         sendFrames(killed);
         final End abandoned = served.getFirst();
+        abandoned.session.requireAllowed(Permission.Kind.STORE_WRITE, "");
         Turns.until(() -> hasFrames(abandoned), network);
         nanos.addAndGet(SESSION_SILENCE_NS);
         server.doWork();
@@ -150,12 +155,30 @@ final class KilledSenderTest {
         next.session.close();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldTakeThePlaceFromASilentSenderThatRuns(final boolean isAllowed) throws Exception {
+        final End silent = connect(port);
+        if (isAllowed) {
+            served.getFirst().session.requireAllowed(Permission.Kind.STORE_WRITE, "");
+        }
+        nanos.addAndGet(SESSION_SILENCE_NS + 1);
+        Turns.until(served.getFirst().session::isEnded, network);
+        nanos.addAndGet(isAllowed ? 3 * SESSION_SILENCE_NS : 0);
+        server.doWork();
+        final End next = connect(port);
+        assertNull(next.failure);
+        next.session.close();
+        silent.session.close();
+    }
+
     /** Returns a client when the server has accepted or refused it. */
     private End connect(final int serverPort) throws Exception {
         final End client = new End();
         final SessionEndpoint endpoint = SessionEndpoint.to("127.0.0.1", serverPort, 0, 1, 0);
         client.session = new ClientSession(context, PROTOCOL, endpoint, Suite.DEFAULT, client);
-        Turns.until(() -> client.session.isOpen() || client.session.isEnded(), Turns.of(client.session::doWork), network);
+        Turns.until(
+                () -> client.session.isOpen() || client.session.isEnded(), Turns.of(client.session::doWork), network);
         return client;
     }
 
