@@ -6,7 +6,7 @@
 
   <groupId>io.venation</groupId>
   <artifactId>venation</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.1.0</version>
   <packaging>pom</packaging>
   <name>Venation</name>
   <description>A verified data plane: 12,288-byte lattice frames, hashed, sealed and verified at line rate</description>
@@ -31,7 +31,7 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-25T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
     <!-- auto: build the C kernels where a compiler is found; required: fail without one; off: never build them -->
     <native>auto</native>
@@ -117,6 +117,12 @@
         <groupId>com.fasterxml.jackson.jr</groupId>
         <artifactId>jackson-jr-objects</artifactId>
         <version>2.22.1</version>
+      </dependency>
+      <!-- the official client of Prometheus: its data model, and the text formats of Prometheus and OpenMetrics -->
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+        <version>1.10.0</version>
       </dependency>
       <!-- logging facade of the libraries and of ours; slf4j-simple is the binding of tests and of the command -->
       <dependency>

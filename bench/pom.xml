@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.venation</groupId>
     <artifactId>venation</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
   </parent>
   <artifactId>bench</artifactId>
   <description>The bench commands: JMH suites and comparisons with other libraries</description>
@@ -34,6 +34,11 @@
     <dependency>
       <groupId>io.aeron</groupId>
       <artifactId>aeron-cluster</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>me.tongfei</groupId>
@@ -132,7 +137,7 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
-              <overWriteSnapshots>true</overWriteSnapshots>
+              <overWriteReleases>true</overWriteReleases>
             </configuration>
           </execution>
         </executions>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.venation</groupId>
     <artifactId>venation</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
   </parent>
   <artifactId>transport-aeron</artifactId>
   <description>Aeron profiles, zero-copy publications and subscriptions, the replication link, the venation command</description>
@@ -64,6 +64,11 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>net.openhft</groupId>
       <artifactId>chronicle-bytes</artifactId>
       <optional>true</optional>
@@ -86,6 +91,15 @@
       <resource>
         <directory>src/main/resources</directory>
         <filtering>true</filtering>
+        <includes>
+          <include>**/version.properties</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>src/main/resources</directory>
+        <excludes>
+          <exclude>**/version.properties</exclude>
+        </excludes>
       </resource>
     </resources>
     <plugins>
@@ -211,9 +225,13 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- adds a Java runtime for this platform to the archive -->
+    <!-- makes the files of a release in target/dist -->
     <profile>
-      <id>runtime</id>
+      <id>dist</id>
+      <properties>
+        <!-- absolute path of the SSH key that signs the checksums -->
+        <dist.key>none</dist.key>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -231,6 +249,31 @@
                     <argument>${project.basedir}/src/build/java/BuildRuntime.java</argument>
                     <argument>${project.build.directory}/runtime</argument>
                   </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- another plugin, because Maven runs all executions of exec-maven-plugin before it makes the archive -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>3.1.0</version>
+            <executions>
+              <execution>
+                <id>build-release</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <exec executable="${project.basedir}/src/dist/build" failonerror="true">
+                      <arg value="${project.build.directory}"/>
+                      <arg value="${project.version}"/>
+                      <arg value="${project.build.outputTimestamp}"/>
+                      <arg value="${dist.key}"/>
+                    </exec>
+                  </target>
                 </configuration>
               </execution>
             </executions>

@@ -48,10 +48,11 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
-    <!-- with the profile runtime -->
     <fileSet>
-      <directory>${project.build.directory}/runtime</directory>
-      <outputDirectory>runtime</outputDirectory>
+      <directory>${venation.root}/tuning/monitoring</directory>
+      <outputDirectory>share/venation</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
     </fileSet>
   </fileSets>
 </assembly>
