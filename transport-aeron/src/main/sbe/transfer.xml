@@ -33,7 +33,7 @@
   <sbe:message name="TransferRequest" id="1" description="sender: starts the transfer">
     <field name="sourceKind" id="1" type="SourceKind"/>
     <field name="overwrites" id="2" type="BooleanType" description="replace data that another source has sent under this name"/>
-    <field name="source" id="3" type="Digest" description="SHA-256 of host name, a zero byte and absolute path; only the same source may replace the name without overwrites"/>
+    <field name="source" id="3" type="Digest" description="SHA-256 of host name (on Linux with its line end), a zero byte and absolute path; only the same source may replace the name without overwrites"/>
     <data name="name" id="4" type="varBytes" description="name of the data in an inbox"/>
   </sbe:message>
   <sbe:message name="TransferReply" id="2" description="receiver: accepts the transfer">

@@ -22,7 +22,7 @@ public final class StreamCountersStress {
     @Outcome(expect = FORBIDDEN, desc = "The reader sees the bytes without the frames, or a torn value.")
     @State
     public static class BytesAreSeenWithTheirFrames {
-        private final PublicationCounters counters = new PublicationCounters();
+        private final PublicationCounters counters = new PublicationCounters(null);
         private final int[] payloadLengths = {12_288, 12_288};
 
         @Actor
@@ -44,7 +44,7 @@ public final class StreamCountersStress {
     @Outcome(expect = FORBIDDEN, desc = "The counter decreases.")
     @State
     public static class ACounterNeverGoesBack {
-        private final StreamCounters counters = new StreamCounters(1);
+        private final StreamCounters counters = new StreamCounters(1, null);
 
         @Actor
         public void stream() {

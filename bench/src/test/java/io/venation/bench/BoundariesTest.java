@@ -61,6 +61,7 @@ final class BoundariesTest {
             "consensus",
             "cam",
             "tuning",
+            "metrics",
             "security",
             "aeron",
             "session",

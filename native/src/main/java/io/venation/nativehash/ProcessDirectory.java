@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -39,7 +40,7 @@ public final class ProcessDirectory implements AutoCloseable {
     /** {@link #delete} removes this file last, because its name sorts first. */
     private static final String LOCK_NAME = ".alive";
 
-    private static final Pattern NAME = Pattern.compile("venation-\\d+-\\d{13}-\\d+");
+    private static final Pattern NAME = Pattern.compile("venation-\\d{1,10}-\\d{13}-\\d+");
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
 
     /** Reads the facts about this process when the first directory is created. */
@@ -110,6 +111,23 @@ public final class ProcessDirectory implements AutoCloseable {
         } catch (final IOException e) {
             // this user can change nothing there
         }
+    }
+
+    /**
+     * Lists the directories whose name has the id of no process. Their process is dead, or runs in another container.
+     *
+     * @param place where they are; it need not exist.
+     * @return directories of any user.
+     */
+    public static List<Path> withoutProcess(final Path place) {
+        final String[] names = place.toFile().list();
+        return Stream.of(names == null ? new String[0] : names)
+                .filter(name -> NAME.matcher(name).matches())
+                .filter(name ->
+                        ProcessHandle.of(Long.parseLong(name.split("-")[1])).isEmpty())
+                .sorted()
+                .map(place::resolve)
+                .toList();
     }
 
     /**

@@ -3,6 +3,8 @@ package io.venation.aeron;
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.tuning.ChannelLimits;
+import io.venation.tuning.Profile;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -12,8 +14,6 @@ import org.agrona.SystemUtil;
 public final class ChannelProfile {
     /** One sealed frame per message. */
     public static final int IPC_MTU = SealedFrameLayout.STRIDE;
-    /** Five sealed frames per datagram. */
-    public static final int LOOPBACK_MTU = 5 * IPC_MTU;
     /**
      * For IPv4 networks with 1,500-byte packets: a sealed frame takes nine fragments. With encryption and headers, a
      * packet has 1,496 bytes.
@@ -21,33 +21,10 @@ public final class ChannelProfile {
     public static final int NETWORK_MTU = 1_440;
     /** For IPv6, whose header is 20 bytes longer. A packet has 1,484 bytes. */
     public static final int NETWORK_MTU_IPV6 = 1_408;
-    /** The smallest useful MTU. */
-    public static final int MTU_MINIMUM = 256;
-    /** The largest MTU. An encrypted datagram is 28 bytes longer, and Aeron receives up to 65,504 bytes. */
-    public static final int MTU_LIMIT = 65_472;
-    /** The shortest term that has room for a full open batch. */
-    public static final int TERM_MINIMUM = 512 * 1024;
-
-    private static final int TERM_LIMIT = 1024 * 1024 * 1024;
-    /** The end of an error message about a term length. */
-    static final String TERM_LENGTH_RULE = ": must be a power of two from " + TERM_MINIMUM + " to " + TERM_LIMIT;
+    /** Of a publication to another machine. Half a term is in transit at most. */
+    private static final int NETWORK_TERM_LENGTH = 16 * 1024 * 1024;
 
     private ChannelProfile() {}
-
-    /**
-     * Returns whether a channel can have this MTU.
-     *
-     * @param mtuLength bytes.
-     * @return true for multiples of 32 from {@link #MTU_MINIMUM} to {@link #MTU_LIMIT}.
-     */
-    public static boolean isMtu(final int mtuLength) {
-        return mtuLength >= MTU_MINIMUM && mtuLength <= MTU_LIMIT && mtuLength % 32 == 0;
-    }
-
-    /** Returns whether a channel can have terms of this length. */
-    static boolean isTermLength(final long termLength) {
-        return Long.bitCount(termLength) == 1 && termLength >= TERM_MINIMUM && termLength <= TERM_LIMIT;
-    }
 
     /**
      * Returns the channel that {@link LatticePlane#addPublication} opens. Adds {@code mtu} and {@code term-length} if the
@@ -60,11 +37,21 @@ public final class ChannelProfile {
      */
     public static String publicationChannel(final String channel, final PlaneContext context) {
         final ChannelUri uri = ChannelUri.parse(channel);
-        putAbsent(uri, CommonContext.MTU_LENGTH_PARAM_NAME, context.mtuLength() != 0 ? context.mtuLength() : mtu(uri));
-        putAbsent(uri, CommonContext.TERM_LENGTH_PARAM_NAME, context.termLength());
+        final Profile profile = context.profile();
+        final InetAddress remote = uri.isIpc() ? null : host(uri.get(CommonContext.ENDPOINT_PARAM_NAME, ""));
+        final int mtu = uri.isIpc() ? IPC_MTU : remote == null ? NETWORK_MTU : mtu(remote, profile);
+        final int termLength = uri.isIpc()
+                ? profile.ipcTermLength()
+                : remote != null && remote.isLoopbackAddress() ? profile.loopbackTermLength() : NETWORK_TERM_LENGTH;
+        putAbsent(uri, CommonContext.MTU_LENGTH_PARAM_NAME, context.mtuLength() != 0 ? context.mtuLength() : mtu);
+        putAbsent(
+                uri,
+                CommonContext.TERM_LENGTH_PARAM_NAME,
+                context.termLength() != 0 ? context.termLength() : termLength);
         final String term = uri.get(CommonContext.TERM_LENGTH_PARAM_NAME);
-        if (!isTermLength(SystemUtil.parseSize(CommonContext.TERM_LENGTH_PARAM_NAME, term))) {
-            throw new IllegalArgumentException(CommonContext.TERM_LENGTH_PARAM_NAME + "=" + term + TERM_LENGTH_RULE);
+        if (!ChannelLimits.isTermLength(SystemUtil.parseSize(CommonContext.TERM_LENGTH_PARAM_NAME, term))) {
+            throw new IllegalArgumentException(
+                    CommonContext.TERM_LENGTH_PARAM_NAME + "=" + term + ": must be " + ChannelLimits.TERM_LENGTH_RULE);
         }
         return uri.toString();
     }
@@ -98,12 +85,13 @@ public final class ChannelProfile {
     /**
      * Returns the MTU for a remote host.
      *
-     * @param remote its address.
-     * @return {@link #LOOPBACK_MTU} on loopback, else {@link #NETWORK_MTU} or {@link #NETWORK_MTU_IPV6}.
+     * @param remote  its address.
+     * @param profile has the MTU of loopback.
+     * @return that MTU, {@link #NETWORK_MTU} or {@link #NETWORK_MTU_IPV6}.
      */
-    public static int mtu(final InetAddress remote) {
+    public static int mtu(final InetAddress remote, final Profile profile) {
         if (remote.isLoopbackAddress()) {
-            return LOOPBACK_MTU;
+            return profile.loopbackMtu();
         }
         return remote instanceof Inet6Address ? NETWORK_MTU_IPV6 : NETWORK_MTU;
     }
@@ -118,20 +106,13 @@ public final class ChannelProfile {
         }
     }
 
-    /** Returns the MTU for a channel. An unknown host gets {@link #NETWORK_MTU}. */
-    static int mtu(final ChannelUri channel) {
-        if (channel.isIpc()) {
-            return IPC_MTU;
-        }
-        final String endpoint = channel.get(CommonContext.ENDPOINT_PARAM_NAME, "");
+    /** Returns the host of {@code HOST:PORT}, or null if it is missing or unknown. */
+    private static InetAddress host(final String endpoint) {
         final int colon = endpoint.lastIndexOf(':');
-        if (colon <= 0) {
-            return NETWORK_MTU;
-        }
         try {
-            return mtu(InetAddress.getByName(endpoint.substring(0, colon)));
+            return colon <= 0 ? null : InetAddress.getByName(endpoint.substring(0, colon));
         } catch (final UnknownHostException e) {
-            return NETWORK_MTU;
+            return null;
         }
     }
 }

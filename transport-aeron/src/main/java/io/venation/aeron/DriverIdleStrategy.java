@@ -3,29 +3,45 @@ package io.venation.aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.driver.status.SystemCounters;
+import io.venation.tuning.Profile;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.SleepingIdleStrategy;
+import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
  * Lets the driver's thread wait for datagrams. Between those of another machine it sleeps, because a turn without a datagram
- * costs as much as one with a datagram. For peers on this machine it first spins.
+ * costs as much as one with a datagram. For peers on this machine it uses the strategy of the profile.
  */
 final class DriverIdleStrategy implements IdleStrategy {
     /** Socket buffers of the default size hold what 5 Gbit/s bring in this time. */
     static final long LINE_SLEEP_NS = TimeUnit.MICROSECONDS.toNanos(200);
 
-    private final IdleStrategy local =
-            new BackoffIdleStrategy(10, 20, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MICROSECONDS.toNanos(100));
+    private final IdleStrategy local;
     private final ReceiveGuard guard;
     private final LineLoad load;
     private final MediaDriver.Context context;
 
-    DriverIdleStrategy(final ReceiveGuard guard, final LineLoad load, final MediaDriver.Context context) {
+    DriverIdleStrategy(
+            final ReceiveGuard guard, final LineLoad load, final MediaDriver.Context context, final Profile.Idle idle) {
         this.guard = guard;
         this.load = load;
         this.context = context;
+        local = of(idle);
+    }
+
+    /** Creates the strategy that a profile names, for one thread. */
+    static IdleStrategy of(final Profile.Idle idle) {
+        return switch (idle) {
+            case BACKOFF ->
+                new BackoffIdleStrategy(10, 20, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MICROSECONDS.toNanos(100));
+            case SLEEP -> new SleepingIdleStrategy(LINE_SLEEP_NS);
+            case YIELD -> YieldingIdleStrategy.INSTANCE;
+            case SPIN -> BusySpinIdleStrategy.INSTANCE;
+        };
     }
 
     /** Returns whether the driver sleeps as soon as it has no work. */

@@ -12,6 +12,8 @@ import io.venation.frame.PrintableText;
 import io.venation.nativehash.ProcessDirectory;
 import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramPeer;
+import io.venation.tuning.HostFacts.SharedMemory;
+import io.venation.tuning.Profile;
 import io.venation.tuning.SocketBuffers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Runs a media driver in this process, with a private directory (0700) and one client. {@link #close()} removes all of
  * them.
  *
- * <p>The driver has one shared thread, which sleeps if it has no work: on two cores, three spinning threads starve one another. Term
+ * <p>The {@link Profile} chooses the threads of the driver, and how they wait. The driver of a node always has one thread. Term
  * buffers are written when they are created, so that a full memory file system causes an error here and not a SIGBUS in
  * a kernel. If a process was killed, the next driver that starts removes its directory.
  *
@@ -42,7 +44,6 @@ import org.slf4j.LoggerFactory;
 public final class EmbeddedDriver implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(EmbeddedDriver.class);
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
-    private static final long ROOM_BYTES = 256L * 1024 * 1024;
     private static final long CLIENT_SLEEP_MS = 1;
     /** For threads that only open and close the streams of a node. */
     private static final long NODE_SLEEP_MS = 5;
@@ -93,7 +94,7 @@ public final class EmbeddedDriver implements AutoCloseable {
     }
 
     /**
-     * Starts a driver on one shared thread and connects to it. Errors go to the log.
+     * Starts a driver and connects to it. Errors go to the log.
      *
      * @return the running driver.
      * @throws IOException if there is no space for its files.
@@ -103,7 +104,7 @@ public final class EmbeddedDriver implements AutoCloseable {
     }
 
     /**
-     * Starts a driver on one shared thread and connects to it. Errors go to the log.
+     * Starts a driver and connects to it. Errors go to the log.
      *
      * @param options   for streams to other machines.
      * @param silenceNs after which a stream ends, {@link #LOCAL_SILENCE_NS} or {@link #LINE_SILENCE_NS}.
@@ -115,7 +116,7 @@ public final class EmbeddedDriver implements AutoCloseable {
     }
 
     /**
-     * Starts a driver on one shared thread and connects to it. Errors go to the log.
+     * Starts a driver and connects to it. Errors go to the log.
      *
      * @param options   for streams to other machines.
      * @param silenceNs after which a stream ends, {@link #LOCAL_SILENCE_NS} or {@link #LINE_SILENCE_NS}.
@@ -141,8 +142,10 @@ public final class EmbeddedDriver implements AutoCloseable {
     public static EmbeddedDriver launch(
             final LineOptions options, final long silenceNs, final DatagramKeys keys, final ChannelNodes nodes)
             throws IOException {
+        final Profile profile = Profile.current();
         return launch(
-                ThreadingMode.SHARED,
+                nodes == null ? ThreadingMode.valueOf(profile.threads().name()) : ThreadingMode.SHARED,
+                profile.idle(),
                 EmbeddedDriver::logError,
                 ReceiveLimits.ofProperties(),
                 options,
@@ -169,11 +172,20 @@ public final class EmbeddedDriver implements AutoCloseable {
             final LineOptions options,
             final long silenceNs)
             throws IOException {
-        return launch(threadingMode, errorHandler, limits, options, silenceNs, new DatagramKeys(), null);
+        return launch(
+                threadingMode,
+                Profile.current().idle(),
+                errorHandler,
+                limits,
+                options,
+                silenceNs,
+                new DatagramKeys(),
+                null);
     }
 
     static EmbeddedDriver launch(
             final ThreadingMode threadingMode,
+            final Profile.Idle idle,
             final ErrorHandler errorHandler,
             final ReceiveLimits limits,
             final LineOptions options,
@@ -198,8 +210,12 @@ public final class EmbeddedDriver implements AutoCloseable {
             final IdleStrategy sleep = load.newIdleStrategy(
                     TimeUnit.MILLISECONDS.toNanos(nodes == null ? CLIENT_SLEEP_MS : NODE_SLEEP_MS));
             if (nodes == null && threadingMode == ThreadingMode.SHARED) {
-                context.sharedIdleStrategy(new DriverIdleStrategy(guard, load, context));
-            } else if (nodes != null) {
+                context.sharedIdleStrategy(new DriverIdleStrategy(guard, load, context, idle));
+            } else if (nodes == null) {
+                context.sharedNetworkIdleStrategy(DriverIdleStrategy.of(idle))
+                        .senderIdleStrategy(DriverIdleStrategy.of(idle))
+                        .receiverIdleStrategy(DriverIdleStrategy.of(idle));
+            } else {
                 context.sharedIdleStrategy(signal.newDriverStrategy())
                         .mtuLength(nodes.source().isLoopbackAddress() ? LOOPBACK_MTU : context.mtuLength())
                         .nameResolver(new NodeResolver(nodes))
@@ -225,8 +241,8 @@ public final class EmbeddedDriver implements AutoCloseable {
             return new EmbeddedDriver(directory, driver, aeron, pacing, guard, keys, clock, signal, load);
         } catch (final InternalError e) { // SIGBUS: the file system is full
             throw new IOException(
-                    "no room for the media driver in " + directory.path().getParent() + ": free " + (ROOM_BYTES >> 20)
-                            + " MiB there or in " + SHARED_MEMORY,
+                    "no room for the media driver in " + directory.path().getParent() + ": free "
+                            + (SharedMemory.WANTED_BYTES >> 20) + " MiB there or in " + SHARED_MEMORY,
                     e);
         } finally {
             if (aeron == null) {
@@ -278,7 +294,7 @@ public final class EmbeddedDriver implements AutoCloseable {
     private static ProcessDirectory directory() throws IOException {
         if (Files.isWritable(SHARED_MEMORY)) {
             final ProcessDirectory directory = ProcessDirectory.create(SHARED_MEMORY);
-            if (Files.getFileStore(SHARED_MEMORY).getUsableSpace() >= ROOM_BYTES) {
+            if (Files.getFileStore(SHARED_MEMORY).getUsableSpace() >= SharedMemory.WANTED_BYTES) {
                 return directory;
             }
             directory.close();

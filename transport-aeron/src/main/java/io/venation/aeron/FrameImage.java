@@ -83,13 +83,24 @@ public final class FrameImage {
      * @param verifiers     creates verifiers for this image.
      * @param firstSequence sequence of the first frame, ≥ 0.
      * @param pool          verifies ahead of the polling thread; null if the polling thread verifies.
+     * @param totals        receives the counters of the image; may be null.
      */
     public FrameImage(
             final Image image,
             final Supplier<FrameVerifier> verifiers,
             final long firstSequence,
-            final VerifyPool pool) {
-        this(image, verifiers, VerifyMode.EAGER, false, true, true, firstSequence, new SubscriptionCounters(), pool);
+            final VerifyPool pool,
+            final StreamTotals totals) {
+        this(
+                image,
+                verifiers,
+                VerifyMode.EAGER,
+                false,
+                true,
+                true,
+                firstSequence,
+                new SubscriptionCounters(totals),
+                pool);
     }
 
     /**

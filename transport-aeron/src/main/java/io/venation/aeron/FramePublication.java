@@ -3,9 +3,12 @@ package io.venation.aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.venation.frame.LatticeFrame;
+import io.venation.frame.OffHeap;
 import io.venation.frame.OwnerThread;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.receipt.ReceiptLayout;
 import io.venation.seal.FrameSealer;
+import io.venation.tuning.Profile;
 import java.util.Objects;
 import org.agrona.BufferUtil;
 import org.agrona.CloseHelper;
@@ -32,6 +35,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class FramePublication implements AutoCloseable {
     private final ExclusivePublication publication;
     private final FrameSealer sealer;
+    private final int batchLimit;
     private final long claimDeadlineNs;
     private final NanoClock clock;
     private final PublicationCounters counters;
@@ -55,13 +59,34 @@ public final class FramePublication implements AutoCloseable {
      * @param sealer      for the sending agent's thread.
      */
     public FramePublication(final ExclusivePublication publication, final FrameSealer sealer) {
-        this(publication, sealer, 0, 0, SystemNanoClock.INSTANCE, new PublicationCounters(), null);
+        this(publication, sealer, null);
+    }
+
+    /**
+     * Does the same, and also adds the counters to totals.
+     *
+     * @param publication as above.
+     * @param sealer      as above.
+     * @param totals      of this thread, or null.
+     */
+    public FramePublication(
+            final ExclusivePublication publication, final FrameSealer sealer, final StreamTotals totals) {
+        this(
+                publication,
+                sealer,
+                0,
+                Profile.current().batch(),
+                0,
+                SystemNanoClock.INSTANCE,
+                new PublicationCounters(totals),
+                null);
     }
 
     FramePublication(
             final ExclusivePublication publication,
             final FrameSealer sealer,
             final long firstSequence,
+            final int batchLimit,
             final long claimDeadlineNs,
             final NanoClock clock,
             final PublicationCounters counters,
@@ -69,6 +94,7 @@ public final class FramePublication implements AutoCloseable {
         this.publication = publication;
         this.sealer = sealer;
         this.nextSequence = firstSequence;
+        this.batchLimit = batchLimit;
         this.claimDeadlineNs = claimDeadlineNs;
         this.clock = clock;
         this.counters = counters;
@@ -94,7 +120,7 @@ public final class FramePublication implements AutoCloseable {
      * FrameBatch#count()} returns the number of claimed frames.
      *
      * @param batch receives the frames.
-     * @param count frames wanted, 1..16.
+     * @param count frames wanted, 1..16. The profile can set a lower limit.
      * @return the stream position ≥ 0, or one of these codes: {@link Publication#BACK_PRESSURED} (no space in the
      *     window, or all seal workers are busy: idle, then try again), {@link Publication#ADMIN_ACTION} (try again at
      *     once), {@link Publication#NOT_CONNECTED} (no subscriber: try again until a deadline of your own), {@link
@@ -119,7 +145,8 @@ public final class FramePublication implements AutoCloseable {
             return Publication.BACK_PRESSURED;
         }
         batch.begin(this);
-        final long result = staging == null ? claim(batch, count) : stage(batch, count);
+        final int limit = Math.min(count, batchLimit);
+        final long result = staging == null ? claim(batch, limit) : stage(batch, limit);
         if (result >= 0) {
             open = batch;
             isSealed = false;
@@ -231,6 +258,13 @@ public final class FramePublication implements AutoCloseable {
     void markSealed(final FrameBatch batch) {
         requireUnsealed(batch);
         awaitFlushed();
+        long payloadBytes = 0;
+        for (int i = 0; i < batch.count(); i++) {
+            payloadBytes += OffHeap.getU64(batch.frame(i).sealedAddress()
+                    + SealedFrameLayout.RECEIPT_OFFSET
+                    + ReceiptLayout.PAYLOAD_LENGTH_OFFSET);
+        }
+        counters.passedOn(batch.count(), payloadBytes);
         isSealed = true;
     }
 

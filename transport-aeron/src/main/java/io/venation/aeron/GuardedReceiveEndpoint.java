@@ -19,6 +19,7 @@ import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramLayout;
 import io.venation.security.DatagramPeer;
 import io.venation.security.PeerAddress;
+import io.venation.tuning.ChannelLimits;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -447,7 +448,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
                 && termOffset < termLength
                 && termOffset % 32 == 0
                 && header.activeTermId() - header.initialTermId() >= 0
-                && ChannelProfile.isMtu(header.mtuLength());
+                && ChannelLimits.isMtu(header.mtuLength());
     }
 
     private boolean mayAsk(final InetSocketAddress source) {

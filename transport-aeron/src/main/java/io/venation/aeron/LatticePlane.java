@@ -9,6 +9,7 @@ import io.aeron.Subscription;
 import io.venation.frame.JvmFlags;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.Kernels;
+import io.venation.metrics.Metrics;
 import io.venation.seal.FrameSealer;
 import io.venation.seal.FrameVerifier;
 import io.venation.security.DatagramKeys;
@@ -38,12 +39,13 @@ public final class LatticePlane implements AutoCloseable {
     private final Aeron aeron;
     private final List<FramePublication> publications = new CopyOnWriteArrayList<>();
     private final List<FrameSubscription> subscriptions = new CopyOnWriteArrayList<>();
-    private final StreamEvents events = new StreamEvents(publications, subscriptions);
+    private final Metrics metrics;
 
     private LatticePlane(final PlaneContext context, final EmbeddedDriver driver, final Aeron aeron) {
         this.context = context;
         this.driver = driver;
         this.aeron = aeron;
+        metrics = new Metrics(List.of(new CounterMetrics(aeron)));
     }
 
     /**
@@ -72,10 +74,13 @@ public final class LatticePlane implements AutoCloseable {
         final PlaneContext concluded = context.conclude();
         final EmbeddedDriver driver = EmbeddedDriver.launch(
                 context.threadingMode(),
+                context.profile().idle(),
                 context.errorHandler(),
                 context.receiveLimits(),
                 LineOptions.ofProperties(),
-                EmbeddedDriver.LOCAL_SILENCE_NS);
+                EmbeddedDriver.LOCAL_SILENCE_NS,
+                new DatagramKeys(),
+                null);
         return new LatticePlane(concluded, driver, driver.aeron());
     }
 
@@ -117,6 +122,7 @@ public final class LatticePlane implements AutoCloseable {
                     publication,
                     sealer(),
                     context.firstSequence(),
+                    context.profile().batch(),
                     context.claimDeadlineNs(),
                     context.nanoClock(),
                     new PublicationCounters(aeron, stream),
@@ -216,6 +222,15 @@ public final class LatticePlane implements AutoCloseable {
     }
 
     /**
+     * Returns the metrics of the driver and of all its open streams, also those of other planes.
+     *
+     * @return the registry, which {@link #close()} closes.
+     */
+    public Metrics metrics() {
+        return metrics;
+    }
+
+    /**
      * Returns the keys for encrypted channels, see {@link ChannelKeys}.
      *
      * @return the keys of the driver in this process.
@@ -249,7 +264,7 @@ public final class LatticePlane implements AutoCloseable {
      */
     @Override
     public synchronized void close() {
-        events.close();
+        metrics.close();
         CloseHelper.quietCloseAll(subscriptions);
         for (final FramePublication publication : publications) {
             try {

@@ -3,6 +3,8 @@ package io.venation.aeron;
 import io.aeron.driver.ThreadingMode;
 import io.venation.frame.C768Schedule;
 import io.venation.receipt.Suite;
+import io.venation.tuning.ChannelLimits;
+import io.venation.tuning.Profile;
 import io.venation.tuning.SocketBuffers;
 import java.util.List;
 import java.util.Objects;
@@ -48,7 +50,6 @@ public final class PlaneContext {
     /** System property of {@link #closeTimeoutNs()}. */
     public static final String CLOSE_TIMEOUT_PROPERTY = "venation.close.timeout";
 
-    private static final int TERM_LENGTH_DEFAULT = 16 * 1024 * 1024;
     private static final int WINDOW_MINIMUM = 64 * 1024;
     private static final int WORKERS_LIMIT = 64;
     private static final List<Suite> SUITES = IntStream.range(0, 256)
@@ -56,11 +57,11 @@ public final class PlaneContext {
             .mapToObj(Suite::ofByte)
             .toList();
 
+    private final Profile profile;
     private String aeronDirectoryName = System.getProperty(AERON_DIRECTORY_PROPERTY);
-    private ThreadingMode threadingMode =
-            choice(THREADING_MODE_PROPERTY, List.of(ThreadingMode.values()), ThreadingMode::name, ThreadingMode.SHARED);
+    private ThreadingMode threadingMode;
     private int mtuLength = SystemUtil.getSizeAsInt(MTU_LENGTH_PROPERTY, 0);
-    private int termLength = SystemUtil.getSizeAsInt(TERM_LENGTH_PROPERTY, TERM_LENGTH_DEFAULT);
+    private int termLength = SystemUtil.getSizeAsInt(TERM_LENGTH_PROPERTY, 0);
     private int windowLength = SystemUtil.getSizeAsInt(WINDOW_LENGTH_PROPERTY, 0);
     private Suite suite = choice(SUITE_PROPERTY, SUITES, Suite::label, Suite.DEFAULT);
     private VerifyMode verifyMode =
@@ -77,11 +78,37 @@ public final class PlaneContext {
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
 
     /**
-     * Creates settings from the defaults and the system properties.
+     * Creates settings from {@link Profile#current()} and the system properties.
      *
+     * @throws IllegalArgumentException if the profile or a property is invalid.
+     */
+    public PlaneContext() {
+        this(Profile.current());
+    }
+
+    /**
+     * Creates settings from a profile and the system properties.
+     *
+     * @param profile for example from {@link Profile#named}.
      * @throws IllegalArgumentException if a property is invalid.
      */
-    public PlaneContext() {}
+    public PlaneContext(final Profile profile) {
+        this.profile = profile;
+        threadingMode = choice(
+                THREADING_MODE_PROPERTY,
+                List.of(ThreadingMode.values()),
+                ThreadingMode::name,
+                ThreadingMode.valueOf(profile.threads().name()));
+    }
+
+    /**
+     * Returns the profile, which has the defaults for terms, MTU, batches and the driver's threads.
+     *
+     * @return the profile.
+     */
+    public Profile profile() {
+        return profile;
+    }
 
     /** Returns the value that a system property names. */
     private static <T> T choice(
@@ -107,10 +134,11 @@ public final class PlaneContext {
                 threadingMode != ThreadingMode.INVOKER,
                 "threadingMode=INVOKER: must be SHARED, SHARED_NETWORK or DEDICATED");
         require(
-                mtuLength == 0 || ChannelProfile.isMtu(mtuLength),
-                "mtuLength=" + mtuLength + ": must be 0 (fits the channel) or a multiple of 32 from "
-                        + ChannelProfile.MTU_MINIMUM + " to " + ChannelProfile.MTU_LIMIT);
-        require(ChannelProfile.isTermLength(termLength), "termLength=" + termLength + ChannelProfile.TERM_LENGTH_RULE);
+                mtuLength == 0 || ChannelLimits.isMtu(mtuLength),
+                "mtuLength=" + mtuLength + ": must be 0 (fits the channel) or " + ChannelLimits.MTU_RULE);
+        require(
+                termLength == 0 || ChannelLimits.isTermLength(termLength),
+                "termLength=" + termLength + ": must be " + ChannelLimits.TERM_LENGTH_RULE);
         require(
                 windowLength == 0 || windowLength >= WINDOW_MINIMUM,
                 "windowLength=" + windowLength + ": must be 0 (as much as this machine grants) or at least "
@@ -160,8 +188,7 @@ public final class PlaneContext {
     }
 
     /**
-     * Returns the threading mode of the driver in this process. The default is one shared thread, because spinning
-     * threads starve one another on few cores.
+     * Returns the threading mode of the driver in this process. The default is that of the profile.
      *
      * @return the mode.
      */
@@ -181,8 +208,8 @@ public final class PlaneContext {
     }
 
     /**
-     * Returns the MTU of publications whose URI has none. 0 means 12,480 for IPC, 62,400 for loopback and 1,440
-     * elsewhere. Below 12,480, frames are sent in fragments.
+     * Returns the MTU of publications whose URI has none. 0 means 12,480 for IPC, that of the profile for
+     * loopback, and 1,440 elsewhere. Below 12,480, frames are sent in fragments.
      *
      * @return bytes, 0 or a multiple of 32.
      */
@@ -202,9 +229,10 @@ public final class PlaneContext {
     }
 
     /**
-     * Returns the term length of publications whose URI has none. The default is 16 MiB.
+     * Returns the term length of publications whose URI has none. 0 means that of the profile for IPC and
+     * loopback, and 16 MiB elsewhere.
      *
-     * @return bytes, a power of two.
+     * @return bytes, 0 or a power of two.
      */
     public int termLength() {
         return termLength;
@@ -213,7 +241,7 @@ public final class PlaneContext {
     /**
      * Sets {@link #termLength()}.
      *
-     * @param value bytes, a power of two.
+     * @param value bytes, 0 or a power of two.
      * @return this.
      */
     public PlaneContext termLength(final int value) {
@@ -496,7 +524,8 @@ public final class PlaneContext {
     @Override
     public String toString() {
         return "PlaneContext{"
-                + "aeronDirectoryName=" + aeronDirectoryName
+                + "profile=" + profile
+                + ", aeronDirectoryName=" + aeronDirectoryName
                 + ", threadingMode=" + threadingMode
                 + ", mtuLength=" + mtuLength
                 + ", termLength=" + termLength

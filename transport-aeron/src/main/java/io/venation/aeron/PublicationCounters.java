@@ -1,6 +1,9 @@
 package io.venation.aeron;
 
 import io.aeron.Aeron;
+import io.venation.metrics.Metric;
+import io.venation.metrics.Samples;
+import java.util.Map;
 
 /**
  * Counts the frames of one publication. AeronStat shows these counters with type ids from {@link #TYPE_ID}. The sending
@@ -29,12 +32,28 @@ public final class PublicationCounters implements AutoCloseable {
 
     private final StreamCounters counters;
 
-    PublicationCounters() {
-        counters = new StreamCounters(NAMES.length);
+    PublicationCounters(final StreamTotals totals) {
+        counters = new StreamCounters(NAMES.length, totals == null ? null : totals.sent.counters);
     }
 
     PublicationCounters(final Aeron aeron, final String stream) {
         counters = new StreamCounters(aeron, TYPE_ID, NAMES, stream);
+    }
+
+    /** Adds the value of an Aeron counter, if it is one of these and a metric. */
+    static void addTo(final Samples samples, final int typeId, final Map<String, String> labels, final long value) {
+        switch (typeId - TYPE_ID) {
+            case SEALED -> samples.add(Metric.SENT_FRAMES_TOTAL, labels, value);
+            case BYTES -> samples.add(Metric.SENT_BYTES_TOTAL, labels, value);
+            case BACK_PRESSURED -> samples.add(Metric.BACK_PRESSURE_TOTAL, labels, value);
+            default -> {}
+        }
+    }
+
+    /** Counts frames that were sealed earlier. */
+    void passedOn(final int frameCount, final long payloadBytes) {
+        counters.add(SEALED, frameCount);
+        counters.add(BYTES, payloadBytes);
     }
 
     void sealed(final int frameCount, final int[] payloadLengths) {
@@ -42,8 +61,7 @@ public final class PublicationCounters implements AutoCloseable {
         for (int i = 0; i < frameCount; i++) {
             bytes += payloadLengths[i];
         }
-        counters.add(SEALED, frameCount);
-        counters.add(BYTES, bytes);
+        passedOn(frameCount, bytes);
         counters.add(BATCHES + StreamCounters.bucket(frameCount), 1);
     }
 

@@ -14,8 +14,12 @@ final class StreamCounters implements AutoCloseable {
     /** Empty if only this process uses the counters. */
     private final Counter[] published;
 
-    /** Creates counters for this process only. */
-    StreamCounters(final int count) {
+    /** Receives each addition too, or null. */
+    private final StreamCounters totals;
+
+    /** Creates counters for this process only. The totals may be null, and are not closed with them. */
+    StreamCounters(final int count, final StreamCounters totals) {
+        this.totals = totals;
         values = new AtomicLongArray(count);
         published = new Counter[0];
     }
@@ -28,6 +32,7 @@ final class StreamCounters implements AutoCloseable {
      * @param stream describes the stream, as the second half of each label.
      */
     StreamCounters(final Aeron aeron, final int typeId, final String[] names, final String stream) {
+        totals = null;
         values = new AtomicLongArray(names.length);
         published = new Counter[names.length];
         final long[] registrationIds = new long[names.length];
@@ -51,6 +56,9 @@ final class StreamCounters implements AutoCloseable {
         values.setRelease(index, sum);
         if (published.length > 0 && !published[index].isClosed()) {
             published[index].setRelease(sum);
+        }
+        if (totals != null) {
+            totals.add(index, value);
         }
     }
 

@@ -1,8 +1,13 @@
 package io.venation.aeron;
 
 import io.aeron.Aeron;
+import io.venation.metrics.Metric;
+import io.venation.metrics.Samples;
 import io.venation.seal.RejectReason;
 import java.util.Arrays;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Counts the frames of one subscription, over all its images. AeronStat shows these counters with type ids from {@link
@@ -36,8 +41,8 @@ public final class SubscriptionCounters implements AutoCloseable {
 
     private final StreamCounters counters;
 
-    SubscriptionCounters() {
-        counters = new StreamCounters(NAMES.length);
+    SubscriptionCounters(final StreamTotals totals) {
+        counters = new StreamCounters(NAMES.length, totals == null ? null : totals.received.counters);
     }
 
     SubscriptionCounters(final Aeron aeron, final String stream) {
@@ -52,6 +57,21 @@ public final class SubscriptionCounters implements AutoCloseable {
                     "venation rejected, " + RejectReason.ofCode(code).sentence();
         }
         return names;
+    }
+
+    /** Adds the value of an Aeron counter, if it is one of these and a metric. */
+    static void addTo(final Samples samples, final int typeId, final Map<String, String> labels, final long value) {
+        final int index = typeId - TYPE_ID;
+        if (index == VERIFIED || index == BYTES) {
+            samples.add(index == BYTES ? Metric.VERIFIED_BYTES_TOTAL : Metric.VERIFIED_FRAMES_TOTAL, labels, value);
+        } else if (index == DEFERRED || index == UNVERIFIED) {
+            samples.add(Metric.UNVERIFIED_FRAMES_TOTAL, labels, value);
+        } else if (index >= REJECTED && index < NAMES.length) {
+            final Map<String, String> withReason = new TreeMap<>(labels);
+            withReason.put(
+                    "reason", RejectReason.ofCode(index - REJECTED + 1).name().toLowerCase(Locale.ROOT));
+            samples.add(Metric.REJECTED_FRAMES_TOTAL, withReason, value);
+        }
     }
 
     void verified(final int frameCount, final int goodCount, final long bytes) {

@@ -84,8 +84,7 @@ final class CacheTraining {
 
     /** Lets three nodes exchange messages. */
     private static void tell(final Path directory) throws IOException {
-        try (VenationNode first = node(directory.resolve("first"), null, true);
-                StatusPage _ = StatusPage.open(freePort(), first, null)) {
+        try (VenationNode first = node(directory.resolve("first"), null, true)) {
             final Invitation invitation = first.invite(INVITATION_MS);
             try (VenationNode second = node(directory.resolve("second"), invitation, false);
                     VenationNode third = node(directory.resolve("third"), invitation, false)) {

@@ -1,5 +1,6 @@
 package io.venation.cli;
 
+import io.venation.tuning.Profile;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,6 +32,9 @@ public final class ChildJvm {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.add("-D" + PARENT_PROPERTY + "=" + ProcessHandle.current().pid());
+        if (System.getProperty(Profile.PROPERTY) != null) {
+            command.add("-D" + Profile.PROPERTY + "=" + System.getProperty(Profile.PROPERTY));
+        }
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
         command.addAll(List.of(arguments));
         return command;

@@ -30,8 +30,17 @@ final class ConfigFile {
     private static final Set<String> PROPERTIES = Set.of(
             SessionEndpoint.TERM_LENGTH_PROPERTY, ReceiveLimits.TERM_LENGTH_PROPERTY, ReceiveLimits.MEMORY_PROPERTY);
     /** A command ignores these keys if it lacks the option, so that one file serves all commands at both ends of a line. */
-    private static final Set<String> SHARED_KEYS =
-            Set.of("acknowledge", "deduplicate", "keep", "name", "parity", "rate", "receive-port", "restart");
+    private static final Set<String> SHARED_KEYS = Set.of(
+            "acknowledge",
+            "deduplicate",
+            "keep",
+            "metrics",
+            "name",
+            "page",
+            "parity",
+            "rate",
+            "receive-port",
+            "restart");
 
     @Option(
             names = NAME,

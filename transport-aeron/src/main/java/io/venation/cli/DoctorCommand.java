@@ -1,131 +1,196 @@
 package io.venation.cli;
 
 import io.venation.hashing.Kernels;
-import io.venation.tuning.HostFacts;
-import io.venation.tuning.HostFacts.SharedMemory;
+import io.venation.nativehash.ProcessDirectory;
+import io.venation.tuning.DiskCheck;
+import io.venation.tuning.Finding;
+import io.venation.tuning.Finding.Severity;
+import io.venation.tuning.HostChecks;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Implements {@code venation doctor}, which checks this host and suggests improvements. */
+/** Implements {@code venation doctor}, which lists the settings of this host that cost speed or safety. */
 @Command(
         name = "doctor",
-        description = "Check the JDK, kernels, memory and cores, and suggest improvements.",
-        footer = {"", "Example:", "  venation doctor"})
+        description = "List the settings of this machine that cost speed or safety, and the commands that change them.",
+        exitCodeList = {
+            " 0:no problem",
+            " 1:a check could not run",
+            " 2:invalid command line",
+            " 3:warnings: Venation works, but more slowly",
+            " 4:errors: commands can fail, or data is not durable"
+        },
+        footer = {"", "Examples:", "  venation doctor --dir /srv/orders", "  venation doctor --script >fix.sh"})
 public final class DoctorCommand implements VenationCommand {
-    private static final long SHARED_MEMORY_WANTED_BYTES = 256L << 20;
+    private static final int EXIT_WARNING = 3;
+    private static final int EXIT_ERROR = 4;
 
     @Spec
     private CommandSpec spec;
 
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "Measure the disk of this directory, for example that of a store (default: the current one).")
+    private Path directory;
+
     @Option(names = "--json", description = "Print one JSON array instead of text.")
     private boolean json;
+
+    @Option(names = "--script", description = "Print the remedies as a shell script. This command does not run them.")
+    private boolean script;
 
     /** Creates the command for {@code ServiceLoader}. */
     public DoctorCommand() {}
 
-    /**
-     * Contains the result of one check, which is printed on one line.
-     *
-     * @param name    name of the checked item.
-     * @param finding the value that was found.
-     * @param advice  the remedy, or null if the value is good.
-     */
-    record Check(String name, String finding, String advice) {
-        String status() {
-            return advice == null ? "ok" : "warn";
-        }
-
-        String line() {
-            return "%-4s  %-22s  %s".formatted(status(), name, advice == null ? finding : finding + ": " + advice);
-        }
-
-        Map<String, Object> json() {
-            final Map<String, Object> object = new LinkedHashMap<>();
-            object.put("check", name);
-            object.put("status", status());
-            object.put("finding", finding);
-            if (advice != null) {
-                object.put("advice", advice);
-            }
-            return object;
-        }
-    }
-
     @Override
     public Integer call() {
-        final Console console = Console.of(spec);
-        final List<Check> checks = checks(HostFacts.probe(), Kernels.report());
-        if (json) {
-            console.line(Json.of(checks.stream().map(Check::json).toList()));
-        } else {
-            checks.forEach(check -> console.line(check.line()));
+        if (json && script) {
+            throw new ParameterException(spec.commandLine(), "Use either --json or --script, not both");
         }
-        return VenationMain.EXIT_OK;
+        final List<Finding> findings = new ArrayList<>(HostChecks.run());
+        Kernels.report().forEach(line -> findings.add(kernel(line)));
+        findings.add(leftovers(List.of(Path.of("/dev/shm"), Path.of(System.getProperty("java.io.tmpdir")))));
+        findings.add(disk());
+        final Console console = Console.of(spec);
+        if (json) {
+            console.line(Json.of(findings.stream().map(DoctorCommand::fields).toList()));
+        } else {
+            (script ? script(findings) : text(findings)).forEach(console::line);
+        }
+        return exitCode(findings);
     }
 
-    static List<Check> checks(final HostFacts facts, final List<String> kernels) {
-        final List<Check> checks = new ArrayList<>();
-        checks.add(new Check("jdk", facts.jdk(), null));
-        checks.add(new Check("operating system", facts.os(), null));
-        kernels.forEach(line -> checks.add(kernel(line)));
-        checks.add(new Check(
-                "cores",
-                Integer.toString(facts.cores()),
-                facts.cores() > 1 ? null : "sender, driver and receiver take turns; give this process two or more"));
-        checks.add(new Check("memory", size(facts.memoryBytes()), null));
-        checks.add(facts.sharedMemory()
-                .map(DoctorCommand::sharedMemory)
-                .orElseGet(
-                        () -> new Check("shared memory", "no /dev/shm, terms are in the temporary directory", null)));
-        checks.add(facts.transparentHugePages()
-                .map(DoctorCommand::hugePages)
-                .orElseGet(() -> new Check("transparent huge pages", "none", null)));
-        return checks;
+    static int exitCode(final List<Finding> findings) {
+        return switch (findings.stream()
+                .map(Finding::severity)
+                .max(Comparator.naturalOrder())
+                .orElse(Severity.OK)) {
+            case OK -> VenationMain.EXIT_OK;
+            case WARN -> EXIT_WARNING;
+            case ERROR -> EXIT_ERROR;
+        };
     }
 
-    /** Parses a line of {@link Kernels#report}: {@code kernel NAME: FINDING}. */
-    private static Check kernel(final String line) {
+    /** Parses a line of {@link Kernels#report}: {@code kernel NAME: EVIDENCE}. */
+    static Finding kernel(final String line) {
         final int colon = line.indexOf(": ");
         final String name = line.substring(0, colon);
-        final String finding = line.substring(colon + 2);
-        final boolean isFastestMissing = name.equals("kernel native") && finding.startsWith("not available");
-        return new Check(
-                name, finding, isFastestMissing ? "it is the fastest; install gcc or clang and build again" : null);
+        final String evidence = line.substring(colon + 2);
+        return name.equals("kernel native") && evidence.startsWith("not available")
+                ? Finding.warning(name, evidence, "It is the fastest. Install gcc or clang, and build again.", null)
+                : Finding.ok(name, evidence);
     }
 
-    private static Check sharedMemory(final SharedMemory memory) {
-        return new Check(
-                "shared memory",
-                size(memory.freeBytes()) + " free of " + size(memory.totalBytes()) + " in /dev/shm",
-                memory.freeBytes() >= SHARED_MEMORY_WANTED_BYTES
-                        ? null
-                        : "terms need " + size(SHARED_MEMORY_WANTED_BYTES)
-                                + "; remove unused files there, or run 'sudo mount -o remount,size=1g /dev/shm'"
-                                + " (containers: --shm-size=1g)");
+    /** Removes the leftovers of this user, as all commands do, and lists those of the others. */
+    static Finding leftovers(final List<Path> places) {
+        final String name = "leftovers";
+        final Object self = owner(Path.of("/proc/self/."));
+        final List<Path> found = new ArrayList<>();
+        final Set<String> owners = new TreeSet<>();
+        for (final Path place : places) {
+            ProcessDirectory.deleteDead(place);
+            for (final Path path : ProcessDirectory.withoutProcess(place)) {
+                final Object owner = owner(path);
+                if (owner != null && !owner.equals(self)) {
+                    found.add(path);
+                    owners.add(owner.toString());
+                }
+            }
+        }
+        if (found.isEmpty()) {
+            return Finding.ok(
+                    name,
+                    "no files of killed processes in "
+                            + places.stream().map(Path::toString).collect(Collectors.joining(" and ")));
+        }
+        final String launcher = System.getProperty("venation.launcher", "venation");
+        return Finding.warning(
+                name,
+                found.getFirst() + (found.size() == 1 ? "" : " and " + (found.size() - 1) + " more"),
+                "Killed processes of other users have left files, which may take memory. A command of the same user removes"
+                        + " them, unless a process in another container uses them.",
+                owners.stream()
+                        .map(uid -> "sudo -u '#" + uid + "' '" + launcher.replace("'", "'\\''") + "' doctor >/dev/null")
+                        .collect(Collectors.joining("; ")));
     }
 
-    private static Check hugePages(final String mode) {
-        return new Check(
-                "transparent huge pages",
-                mode,
-                mode.equals("always")
-                        ? "compaction can stall frames for milliseconds; run"
-                                + " 'echo madvise | sudo tee /sys/kernel/mm/transparent_hugepage/enabled'"
-                        : null);
+    /** Returns the id of the user, or null if the file is gone or the system has no such ids. */
+    private static Object owner(final Path path) {
+        try {
+            return Files.getAttribute(path, "unix:uid", LinkOption.NOFOLLOW_LINKS);
+        } catch (final IOException | UnsupportedOperationException e) {
+            return null;
+        }
     }
 
-    /** Formats a number of bytes in the largest binary unit in which it is at least 1. */
-    static String size(final long bytes) {
-        final String units = "KMGTPE";
-        final int unit = bytes < 1024 ? 0 : (63 - Long.numberOfLeadingZeros(bytes)) / 10;
-        return unit == 0
-                ? bytes + " B"
-                : Math.round(10.0 * bytes / (1L << 10 * unit)) / 10.0 + " " + units.charAt(unit - 1) + "iB";
+    private Finding disk() {
+        final Path place = directory == null ? Path.of("").toAbsolutePath() : directory;
+        try {
+            return DiskCheck.run(place);
+        } catch (final IOException e) {
+            if (directory != null) {
+                throw new CommandFailure(OsError.of("--dir=" + directory, e), e);
+            }
+            return Finding.ok(DiskCheck.NAME, "not measured: " + OsError.of(place.toString(), e) + ". Use --dir DIR");
+        }
+    }
+
+    private static String severity(final Finding finding) {
+        return finding.severity().name().toLowerCase(Locale.ROOT);
+    }
+
+    static List<String> text(final List<Finding> findings) {
+        final String format = "%-5s  %-19s  %s";
+        final List<String> lines = new ArrayList<>();
+        for (final Finding finding : findings) {
+            lines.add(format.formatted(severity(finding), finding.check(), finding.evidence()));
+            if (finding.advice() != null) {
+                lines.add(format.formatted("", "", finding.advice()));
+            }
+            if (finding.command() != null) {
+                lines.add(format.formatted("", "", "$ " + finding.command()));
+            }
+        }
+        return lines;
+    }
+
+    /** {@link Console#line} escapes line ends, so no path can end a comment. */
+    static List<String> script(final List<Finding> findings) {
+        final List<String> lines = new ArrayList<>(
+                List.of("#!/bin/sh", "# Read this script before you run it. The settings last until the next boot."));
+        for (final Finding finding : findings) {
+            if (finding.severity() != Severity.OK) {
+                lines.addAll(List.of("", "# " + finding.check() + ": " + finding.evidence(), "# " + finding.advice()));
+                lines.add(finding.command() == null ? "# No command fixes this." : finding.command());
+            }
+        }
+        return lines;
+    }
+
+    private static Map<String, Object> fields(final Finding finding) {
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("check", finding.check());
+        fields.put("severity", severity(finding));
+        fields.put("evidence", finding.evidence());
+        fields.put("advice", finding.advice());
+        fields.put("command", finding.command());
+        return fields;
     }
 }

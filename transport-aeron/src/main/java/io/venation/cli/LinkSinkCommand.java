@@ -1,8 +1,10 @@
 package io.venation.cli;
 
 import io.aeron.exceptions.AeronException;
+import io.venation.aeron.CounterMetrics;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.journal.PeerStatus;
+import io.venation.link.LinkMetrics;
 import io.venation.link.LinkSink;
 import io.venation.security.KeyDirectory;
 import io.venation.session.NodeConnections;
@@ -70,6 +72,9 @@ final class LinkSinkCommand extends StorageCommand {
     @Mixin
     private NetworkOption network;
 
+    @Mixin
+    private PageOption pageOption;
+
     @Override
     int run() throws IOException {
         final String known = name == null ? InetAddress.getLocalHost().getHostName() : name;
@@ -83,10 +88,12 @@ final class LinkSinkCommand extends StorageCommand {
         receivePort.requireFree();
         Interruption.defer();
         try (EmbeddedDriver driver = EmbeddedDriver.launch();
-                NodeConnections nodes = NetworkOption.connections(driver, keys)) {
+                NodeConnections nodes = NetworkOption.connections(driver, keys);
+                StatusPage page =
+                        pageOption.open(directory, new CounterMetrics(driver.aeron()), new LinkMetrics(directory))) {
             return ServeRunner.run(
                     new LinkSink(
-                            SessionContext.of(driver.aeron(), kernels(), nodes),
+                            SessionContext.of(driver.aeron(), kernels(), nodes).counted(),
                             () -> SessionEndpoint.to(
                                             address.host(),
                                             address.port(),
@@ -98,7 +105,8 @@ final class LinkSinkCommand extends StorageCommand {
                                     directory, known, restarts, deduplicates, keep.retention(), console()::error)),
                     driver.newIdleStrategy(),
                     console(),
-                    "copying " + address.host() + ":" + address.port() + " to " + directory + " until interrupted");
+                    "copying " + address.host() + ":" + address.port() + " to " + directory + " until interrupted"
+                            + page.greeting());
         } catch (final AeronException e) {
             throw new CommandFailure(e.getMessage(), e);
         }

@@ -1,7 +1,9 @@
 package io.venation.cli;
 
 import io.aeron.exceptions.AeronException;
+import io.venation.aeron.CounterMetrics;
 import io.venation.aeron.EmbeddedDriver;
+import io.venation.link.LinkMetrics;
 import io.venation.link.LinkSource;
 import io.venation.security.KeyDirectory;
 import io.venation.session.NodeConnections;
@@ -49,23 +51,28 @@ final class LinkSourceCommand extends StorageCommand {
     @Mixin
     private NetworkOption network;
 
+    @Mixin
+    private PageOption pageOption;
+
     @Override
     int run() throws IOException {
         final KeyDirectory keys = network.keys(listen, "read all of it");
         final SessionEndpoint endpoint = listen.toListen();
         Interruption.defer();
         try (EmbeddedDriver driver = EmbeddedDriver.launch(line.options(), EmbeddedDriver.LOCAL_SILENCE_NS);
-                NodeConnections nodes = NetworkOption.connections(driver, keys)) {
+                NodeConnections nodes = NetworkOption.connections(driver, keys);
+                StatusPage page =
+                        pageOption.open(directory, new CounterMetrics(driver.aeron()), new LinkMetrics(directory))) {
             return ServeRunner.run(
                     new LinkSource(
-                            SessionContext.of(driver.aeron(), kernels(), nodes),
+                            SessionContext.of(driver.aeron(), kernels(), nodes).counted(),
                             endpoint,
                             new LinkSource.Options(
                                     directory, keep.retention(), mtu.bytes(), driver::lineStatus, console()::error)),
                     driver.newIdleStrategy(),
                     console(),
                     "sending " + directory + " from " + listen.host() + ":" + listen.port()
-                            + NetworkOption.trusted("to", keys) + " until interrupted");
+                            + NetworkOption.trusted("to", keys) + " until interrupted" + page.greeting());
         } catch (final AeronException e) {
             throw new CommandFailure(e.getMessage(), e);
         }

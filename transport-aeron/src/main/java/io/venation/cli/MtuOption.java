@@ -1,6 +1,6 @@
 package io.venation.cli;
 
-import io.venation.aeron.ChannelProfile;
+import io.venation.tuning.ChannelLimits;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -18,14 +18,11 @@ final class MtuOption {
             names = "--mtu",
             paramLabel = "BYTES",
             description =
-                    "Size of UDP datagrams, a multiple of 32 (default 62,400 on loopback, 1,408 on IPv6, 1,440 elsewhere)."
+                    "Size of UDP datagrams, a multiple of 32 (default 62,400 on loopback or the value of --profile, 1,408 on IPv6, 1,440 elsewhere)."
                             + " Below 12,480, frames are sent in fragments.")
     void set(final int value) {
-        if (!ChannelProfile.isMtu(value)) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--mtu=" + value + ": must be a multiple of 32 from " + ChannelProfile.MTU_MINIMUM + " to "
-                            + ChannelProfile.MTU_LIMIT);
+        if (!ChannelLimits.isMtu(value)) {
+            throw new ParameterException(spec.commandLine(), "--mtu=" + value + ": must be " + ChannelLimits.MTU_RULE);
         }
         bytes = value;
     }

@@ -23,6 +23,10 @@ class NodeOption {
     @Mixin
     private PasswordOption password;
 
+    Path path() {
+        return path;
+    }
+
     /** Returns the directory. Makes the key of the node on first use. */
     NodeDirectory directory() throws IOException {
         return new NodeDirectory(path, password.open(Console.of(spec), NodeDirectory.keysIn(path)));

@@ -7,6 +7,7 @@ import io.venation.host.DistributedCAM;
 import io.venation.host.Invitation;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeContext.Broadcast;
+import io.venation.host.NodeMetrics;
 import io.venation.host.VenationNode;
 import io.venation.ledger.Epoch;
 import io.venation.snapshot.Snapshot;
@@ -85,14 +86,8 @@ final class NodeStartCommand implements Callable<Integer> {
                             + " that other users do not see it in the list of processes.")
     private String join;
 
-    @Option(
-            names = "--page",
-            paramLabel = "PORT",
-            defaultValue = "" + StatusPage.DEFAULT_PORT,
-            description =
-                    "Port of a page on this machine that shows the network. With --store, it also shows stored files to"
-                            + " all users of the machine. 0 for none (default ${DEFAULT-VALUE}).")
-    private int page;
+    @Mixin
+    private PageOption pageOption;
 
     @Option(
             names = "--ledger",
@@ -104,7 +99,8 @@ final class NodeStartCommand implements Callable<Integer> {
     @Option(
             names = "--store",
             description =
-                    "Store frames for the network, and use its store. Use this option at all nodes. Includes --ledger.")
+                    "Store frames for the network, and use its store. Use this option at all nodes. Includes --ledger. The page then shows"
+                            + " stored files to all users of this machine.")
     private boolean store;
 
     @Option(
@@ -192,10 +188,13 @@ final class NodeStartCommand implements Callable<Integer> {
         try (printer;
                 VenationNode running =
                         VenationNode.launch(context); // can wait long, until an interruption ends the process
-                StatusPage status = StatusPage.open(page, running, store ? gateway(running) : null)) {
+                StatusPage page = pageOption.open(
+                        node.path(),
+                        () -> NodeStatusText.fields(new NodeMetrics(running).status()),
+                        store ? gateway(running) : null,
+                        new NodeMetrics(running))) {
             Interruption.defer();
-            console.error("node " + running.id() + " runs at " + running.address()
-                    + (status == null ? "" : ". Page: " + status.address()));
+            console.error("node " + running.id() + " runs at " + running.address() + page.greeting());
             if (admitsGuests) {
                 console.error("anyone can join as a guest: venation node start --join " + running.address() + "/"
                         + running.id());

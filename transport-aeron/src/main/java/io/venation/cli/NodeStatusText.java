@@ -23,6 +23,10 @@ final class NodeStatusText {
     private NodeStatusText() {}
 
     static String of(final NodeStatus status) {
+        return Json.of(fields(status));
+    }
+
+    static Map<String, Object> fields(final NodeStatus status) {
         final Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("network", status.network().toString());
         fields.put("node", name(status.node()));
@@ -48,7 +52,7 @@ final class NodeStatusText {
             messages.add(message);
         }
         fields.put("messages", messages);
-        return Json.of(fields);
+        return fields;
     }
 
     private static Map<String, Object> change(final PlannedChange change) {

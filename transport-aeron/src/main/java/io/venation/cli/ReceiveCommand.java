@@ -1,6 +1,7 @@
 package io.venation.cli;
 
 import io.aeron.exceptions.AeronException;
+import io.venation.aeron.CounterMetrics;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
 import io.venation.aeron.VerifyPool;
@@ -84,6 +85,9 @@ public final class ReceiveCommand implements VenationCommand {
     @Mixin
     private NetworkOption network;
 
+    @Mixin
+    private PageOption pageOption;
+
     @Option(names = "--json", description = "Print one JSON object per transfer.")
     private boolean json;
 
@@ -118,40 +122,47 @@ public final class ReceiveCommand implements VenationCommand {
         final KeyDirectory keys = network.keys(listen, "send");
         Interruption.defer();
         return store.isEmpty()
-                ? receive(console, keys, new ReceiveOptions.Inbox(SourcePaths.target(place.into)))
+                ? receive(console, keys, place.into, new ReceiveOptions.Inbox(SourcePaths.target(place.into)))
                 : store(console, keys, store.get());
     }
 
     private int store(final Console console, final KeyDirectory keys, final Path directory) throws IOException {
         final Suite suite = StoreOpener.suite(directory, digestAlgorithm, rule);
         try (MappedFrameStore store = new StoreOpener(console, KernelName.select(kernel)).open(directory, suite)) {
-            return receive(console, keys, new ReceiveOptions.Store(store, suite));
+            return receive(console, keys, directory, new ReceiveOptions.Store(store, suite));
         }
     }
 
-    private int receive(final Console console, final KeyDirectory keys, final ReceiveOptions.Target target)
+    private int receive(
+            final Console console, final KeyDirectory keys, final Path directory, final ReceiveOptions.Target target)
             throws IOException {
+        final CommandMetrics.Sessions sessions = new CommandMetrics.Sessions();
         final ReceiveOptions options = new ReceiveOptions(
                 target,
                 this::accepts,
                 (digestAlgorithm == null ? "any hash" : digestAlgorithm.name()) + " with "
                         + (rule == null ? "any rule" : rule.label()),
                 null,
-                summary -> TransferReport.print(
-                        console, TransferReport.name(summary) + " from " + summary.peer() + ": ", summary, json));
+                summary -> {
+                    sessions.ended(summary.ok());
+                    TransferReport.print(
+                            console, TransferReport.name(summary) + " from " + summary.peer() + ": ", summary, json);
+                });
         final SessionEndpoint endpoint = listen.toListen();
         try (EmbeddedDriver driver = listen.launchDriver(LineOptions.ofProperties());
-                NodeConnections nodes = NetworkOption.connections(driver, keys)) {
+                NodeConnections nodes = NetworkOption.connections(driver, keys);
+                StatusPage page = pageOption.open(directory, new CounterMetrics(driver.aeron()), sessions)) {
             return ServeRunner.run(
                     new ReceiveAgent(
-                            SessionContext.of(driver.aeron(), KernelName.select(kernel), nodes),
+                            SessionContext.of(driver.aeron(), KernelName.select(kernel), nodes)
+                                    .counted(),
                             endpoint,
                             options,
                             new VerifyPool(1)),
                     driver.newIdleStrategy(),
                     console,
                     "receiving at " + listen.host() + ":" + listen.port() + NetworkOption.trusted("from", keys)
-                            + " until interrupted");
+                            + " until interrupted" + page.greeting());
         } catch (final SessionException | FileTreeException | AeronException e) {
             throw new CommandFailure(e.getMessage(), e);
         }

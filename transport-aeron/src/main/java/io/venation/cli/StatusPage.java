@@ -3,24 +3,37 @@ package io.venation.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
-import io.venation.host.VenationNode;
+import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
+import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
+import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
+import io.venation.metrics.Metric;
+import io.venation.metrics.Metrics;
+import io.venation.metrics.PrometheusMetrics;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
- * Shows the status of a node to browsers on this machine. It changes nothing. The hosts below {@code localhost} belong to the
- * {@link Gateway}. The server rejects requests for other host names, because a foreign page could otherwise read the status
- * under a name that leads to this machine (DNS rebinding).
+ * Shows the status of a command to this machine: a page at {@code /}, JSON at {@code /status}, and text for Prometheus at
+ * {@code /metrics}. It changes nothing. The hosts below {@code localhost} belong to the {@link Gateway}. The server rejects
+ * requests for other host names, because a foreign page could otherwise read the status under a name that leads to this machine
+ * (DNS rebinding). A second server can offer {@code /metrics} alone at any address.
  */
 final class StatusPage implements AutoCloseable {
     static final int DEFAULT_PORT = 40_980;
@@ -29,105 +42,211 @@ final class StatusPage implements AutoCloseable {
     private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
     private static final int NOT_ALLOWED = 405;
+    private static final int UNAVAILABLE = 503;
+    private static final String TEXT = "text/plain; charset=utf-8";
 
-    /** A browser opens at most 256 connections. The server closes a connection if all threads are busy. */
-    private static final int MAX_THREADS = 256;
+    /** A browser opens at most 256 connections. A server closes a connection if all its threads are busy. */
+    private static final int PAGE_THREADS = 256;
 
+    private static final int METRICS_THREADS = 64;
     private static final int IDLE_SECONDS = 10;
 
-    private final HttpServer server;
-    private final VenationNode node;
-    private final Gateway gateway;
-    private final Set<String> hosts;
-    private final String siteSuffix;
-    /** A slow client occupies its own thread only. */
-    private final ExecutorService threads = new ThreadPoolExecutor(
-            0,
-            MAX_THREADS,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            Thread.ofPlatform().daemon().name("page-", 0).factory());
+    /**
+     * Contains what a page shows.
+     *
+     * @param command   that runs, for example {@code venation link source}.
+     * @param directory that it writes or serves.
+     * @param sources   of its metrics.
+     * @param details   returns more fields for the JSON.
+     * @param gateway   serves stored files, or null.
+     */
+    record Content(
+            String command,
+            Path directory,
+            List<Metrics.Source> sources,
+            Supplier<Map<String, Object>> details,
+            Gateway gateway) {}
 
-    private StatusPage(final HttpServer server, final VenationNode node, final Gateway gateway) {
-        this.server = server;
-        this.node = node;
-        this.gateway = gateway;
-        final int port = server.getAddress().getPort();
-        hosts = Set.of("127.0.0.1:" + port, "localhost:" + port);
-        siteSuffix = ".localhost:" + port;
-        server.createContext("/", this::answer);
-        server.setExecutor(threads);
-        server.start();
+    private final Content content;
+    private final Metrics metrics;
+    private final List<HttpServer> servers = new ArrayList<>();
+    /** 0 if there is no page. */
+    private volatile int port;
+
+    private StatusPage(final Content content) {
+        this.content = content;
+        metrics = new Metrics(content.sources());
     }
 
     /**
-     * Starts the server.
+     * Starts the servers. The flight recorder gets the metrics even if there is no server.
      *
-     * @param port    0 for none. If the default port is in use, the system chooses another one.
-     * @param gateway serves stored files, or null.
-     * @return the page, or null.
+     * @param port           of the page, 0 for none. If the default port is in use, the system chooses another one.
+     * @param metricsAddress of the second server, null for none.
      */
-    static StatusPage open(final int port, final VenationNode node, final Gateway gateway) throws IOException {
-        if (port == 0) {
-            return null;
-        }
+    static StatusPage open(final int port, final HostPort metricsAddress, final Content content) throws IOException {
+        final StatusPage page = new StatusPage(content);
         try {
-            return new StatusPage(listen(port), node, gateway);
-        } catch (final BindException e) {
-            if (port != DEFAULT_PORT) {
-                throw new CommandFailure("--page=" + port + ": the port is in use. Choose another one", e);
+            if (metricsAddress != null) {
+                page.openMetrics(metricsAddress);
             }
-            return new StatusPage(listen(0), node, gateway);
+            if (port != 0) {
+                page.openPage(port);
+            }
+            return page;
+        } catch (final IOException | RuntimeException e) {
+            page.close();
+            throw e;
         }
     }
 
-    private static HttpServer listen(final int port) throws IOException {
+    private void openMetrics(final HostPort address) throws IOException {
+        try {
+            start(listen(address.address(), address.port()), METRICS_THREADS, exchange -> {
+                // One answer fits into the socket's buffer. A client that requests many and reads none would keep its
+                // thread.
+                exchange.getResponseHeaders().set("Connection", "close");
+                answer(exchange, false);
+            });
+        } catch (final BindException e) {
+            throw new CommandFailure(
+                    "--metrics=" + address.text() + ": " + e.getMessage() + ". Choose another address", e);
+        }
+    }
+
+    private void openPage(final int wanted) throws IOException {
+        final HttpServer server;
+        try {
+            server = listen(InetAddress.getByName("127.0.0.1"), wanted);
+        } catch (final BindException e) {
+            if (wanted == DEFAULT_PORT) {
+                openPage(0);
+            } else if (wanted != 0) { // if no port works, there is no loopback interface, and so no reader
+                throw new CommandFailure("--page=" + wanted + ": " + e.getMessage() + ". Choose another port", e);
+            }
+            return;
+        }
+        port = server.getAddress().getPort();
+        start(server, PAGE_THREADS, this::answerLocal);
+    }
+
+    private static HttpServer listen(final InetAddress host, final int port) throws IOException {
         // Otherwise Nagle's algorithm delays each answer of more than 8 kB on a used connection by 40 ms.
         System.setProperty("sun.net.httpserver.nodelay", "true");
-        return HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), port), 0);
+        // Otherwise clients that never complete a request take all threads, or all files of the process.
+        System.setProperty("sun.net.httpserver.maxReqTime", Integer.toString(IDLE_SECONDS));
+        System.setProperty("jdk.httpserver.maxConnections", Integer.toString(2 * PAGE_THREADS));
+        return HttpServer.create(new InetSocketAddress(host, port), 0);
+    }
+
+    private void start(final HttpServer server, final int threadLimit, final HttpHandler handler) {
+        server.createContext("/", handler);
+        server.setExecutor(
+                new ThreadPoolExecutor( // a slow client occupies its own thread only
+                        0,
+                        threadLimit,
+                        IDLE_SECONDS,
+                        TimeUnit.SECONDS,
+                        new SynchronousQueue<>(),
+                        Thread.ofPlatform().daemon().name("page-", 0).factory()));
+        server.start();
+        servers.add(server);
     }
 
     String address() {
-        return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
+        return "http://127.0.0.1:" + port + "/";
     }
 
-    private void answer(final HttpExchange exchange) throws IOException {
+    /** Returns the end of the line that a command prints at its start. It is empty if there is no page. */
+    String greeting() {
+        return port == 0 ? "" : ". Page: " + address();
+    }
+
+    private void answerLocal(final HttpExchange exchange) throws IOException {
         final String header = exchange.getRequestHeaders().getFirst("Host");
         final String host = header == null ? "" : header.toLowerCase(Locale.ROOT);
+        final String siteSuffix = ".localhost:" + port;
+        final Gateway gateway = content.gateway();
         if (gateway != null && host.endsWith(siteSuffix)) {
             gateway.answerHost(exchange, host.substring(0, host.length() - siteSuffix.length()));
-        } else if (!hosts.contains(host)) {
-            send(exchange, FORBIDDEN, "text/plain", "open " + address());
+        } else if (!host.equals("127.0.0.1:" + port) && !host.equals("localhost:" + port)) {
+            send(exchange, FORBIDDEN, "open " + address());
         } else if (gateway == null || !gateway.answerPath(exchange)) {
-            answerStatus(exchange);
+            answer(exchange, true);
         }
     }
 
-    private void answerStatus(final HttpExchange exchange) throws IOException {
+    private void answer(final HttpExchange exchange, final boolean isLocal) throws IOException {
         final String path = exchange.getRequestURI().getPath();
-        if (!exchange.getRequestMethod().equals("GET")) {
-            send(exchange, NOT_ALLOWED, "text/plain", "this page only answers GET");
-        } else if (path.equals("/status")) {
-            send(
-                    exchange,
-                    OK,
-                    "application/json",
-                    NodeStatusText.of(node.status().join()));
-        } else if (path.equals("/")) {
-            try (InputStream page = StatusPage.class.getResourceAsStream("node.html")) {
-                send(exchange, OK, "text/html", new String(page.readAllBytes(), UTF_8));
+        try {
+            if (!exchange.getRequestMethod().equals("GET")) {
+                send(exchange, NOT_ALLOWED, "this page only answers GET");
+            } else if ("/metrics".equals(path)) {
+                sendMetrics(exchange);
+            } else if (isLocal && "/status".equals(path)) {
+                send(exchange, OK, "application/json; charset=utf-8", status().getBytes(UTF_8));
+            } else if (isLocal && "/".equals(path)) {
+                try (InputStream page = StatusPage.class.getResourceAsStream("status.html")) {
+                    send(exchange, OK, "text/html; charset=utf-8", page.readAllBytes());
+                }
+            } else {
+                send(
+                        exchange,
+                        NOT_FOUND,
+                        isLocal ? "there are only /, /status and /metrics" : "there is only /metrics");
             }
-        } else {
-            send(exchange, NOT_FOUND, "text/plain", "there are only / and /status");
+        } catch (final RuntimeException e) { // the text can contain paths
+            send(exchange, UNAVAILABLE, "the status cannot be read" + (isLocal ? ": " + e.getMessage() : ""));
         }
     }
 
-    private static void send(final HttpExchange exchange, final int code, final String type, final String text)
+    private void sendMetrics(final HttpExchange exchange) throws IOException {
+        final ExpositionFormatWriter open = OpenMetricsTextFormatWriter.create();
+        final ExpositionFormatWriter writer =
+                open.accepts(exchange.getRequestHeaders().getFirst("Accept"))
+                        ? open
+                        : PrometheusTextFormatWriter.create();
+        final ByteArrayOutputStream text = new ByteArrayOutputStream();
+        writer.write(text, new PrometheusMetrics(metrics).collect());
+        send(exchange, OK, writer.getContentType(), text.toByteArray());
+    }
+
+    private String status() {
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("command", content.command());
+        fields.put("directory", content.directory().toString());
+        final Map<String, Object> byName = new LinkedHashMap<>();
+        metrics.read().values().forEach((metric, values) -> byName.put(metric.exportedName(), fields(metric, values)));
+        fields.put("metrics", byName);
+        fields.putAll(content.details().get());
+        return Json.of(fields);
+    }
+
+    private static Map<String, Object> fields(final Metric metric, final Map<Map<String, String>, Double> values) {
+        final List<Object> samples = new ArrayList<>();
+        values.forEach((labels, value) -> {
+            final Map<String, Object> sample = new LinkedHashMap<>();
+            sample.put("labels", labels);
+            sample.put("value", value == value.longValue() ? (Number) value.longValue() : (Number) value);
+            samples.add(sample);
+        });
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("title", metric.title());
+        fields.put("help", metric.help());
+        fields.put("type", metric.isCounter() ? "counter" : "gauge");
+        fields.put("unit", metric.unit().name().toLowerCase(Locale.ROOT));
+        fields.put("samples", samples);
+        return fields;
+    }
+
+    private static void send(final HttpExchange exchange, final int code, final String text) throws IOException {
+        send(exchange, code, TEXT, text.getBytes(UTF_8));
+    }
+
+    private static void send(final HttpExchange exchange, final int code, final String type, final byte[] bytes)
             throws IOException {
         try (exchange) {
-            final byte[] bytes = text.getBytes(UTF_8);
-            exchange.getResponseHeaders().set("Content-Type", type + "; charset=utf-8");
+            exchange.getResponseHeaders().set("Content-Type", type);
             exchange.getResponseHeaders().set("Cache-Control", "no-store");
             exchange.getResponseHeaders()
                     .set(
@@ -139,10 +258,13 @@ final class StatusPage implements AutoCloseable {
         }
     }
 
-    /** Closes all connections, and waits for the threads that use the node or the gateway. */
+    /** Closes all connections, and waits for the threads that use the sources or the gateway. */
     @Override
     public void close() {
-        server.stop(0);
-        threads.close();
+        metrics.close(); // first, so that no waiting request reads a slow source
+        for (final HttpServer server : servers) {
+            server.stop(0);
+            ((ExecutorService) server.getExecutor()).close();
+        }
     }
 }

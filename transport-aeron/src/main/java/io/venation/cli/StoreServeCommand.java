@@ -1,6 +1,7 @@
 package io.venation.cli;
 
 import io.aeron.exceptions.AeronException;
+import io.venation.aeron.CounterMetrics;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.frame.LatticeFrame;
 import io.venation.peer.PeerSummary;
@@ -65,6 +66,11 @@ final class StoreServeCommand extends SingleStoreCommand {
     @Mixin
     private NetworkOption network;
 
+    @Mixin
+    private PageOption pageOption;
+
+    private final CommandMetrics.Sessions sessions = new CommandMetrics.Sessions();
+
     @Override
     int run() throws IOException {
         if (peerLimit < 1) {
@@ -84,19 +90,22 @@ final class StoreServeCommand extends SingleStoreCommand {
         final SessionEndpoint endpoint = listen.toListen();
         Interruption.defer();
         try (EmbeddedDriver driver = listen.launchDriver(line.options());
-                NodeConnections nodes = NetworkOption.connections(driver, keys)) {
+                NodeConnections nodes = NetworkOption.connections(driver, keys);
+                StatusPage page = pageOption.open(directory(), new CounterMetrics(driver.aeron()), sessions)) {
             return ServeRunner.run(
-                    new ServeAgent(SessionContext.of(driver.aeron(), kernels(), nodes), endpoint, options),
+                    new ServeAgent(
+                            SessionContext.of(driver.aeron(), kernels(), nodes).counted(), endpoint, options),
                     driver.newIdleStrategy(),
                     console(),
                     "serving " + directory() + " at " + listen.host() + ":" + listen.port()
-                            + NetworkOption.trusted("to", keys) + " until interrupted");
+                            + NetworkOption.trusted("to", keys) + " until interrupted" + page.greeting());
         } catch (final AeronException e) {
             throw new CommandFailure(e.getMessage(), e);
         }
     }
 
     private void report(final PeerSummary summary) {
+        sessions.ended(summary.failure() == null);
         if (json()) {
             final Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("peer", summary.peer());

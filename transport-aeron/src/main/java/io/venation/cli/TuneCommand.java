@@ -5,11 +5,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Implements {@code venation tune}, which contains the commands that calculate settings. */
+/** Implements {@code venation tune}, which contains the commands that find settings. */
 @Command(
         name = "tune",
-        description = "Calculate settings.",
-        subcommands = TuneLinkCommand.class,
+        description = "Measure or calculate settings.",
+        subcommands = {TuneStreamCommand.Ipc.class, TuneStreamCommand.Udp.class, TuneLinkCommand.class},
         footer = {"", "Example:", "  venation tune link --rtt 80ms --rate 10g"})
 public final class TuneCommand implements VenationCommand {
     @Spec
@@ -20,6 +20,6 @@ public final class TuneCommand implements VenationCommand {
 
     @Override
     public Integer call() {
-        throw new ParameterException(spec.commandLine(), "Missing command: link");
+        throw new ParameterException(spec.commandLine(), "Missing command: one of ipc, udp, link");
     }
 }

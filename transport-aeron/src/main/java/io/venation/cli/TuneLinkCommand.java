@@ -1,10 +1,10 @@
 package io.venation.cli;
 
-import io.venation.aeron.ChannelProfile;
 import io.venation.aeron.ReceiveLimits;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.session.SessionEndpoint;
+import io.venation.tuning.ChannelLimits;
 import io.venation.tuning.HostFacts;
 import io.venation.tuning.LinkMemory;
 import java.util.Locale;
@@ -80,7 +80,7 @@ final class TuneLinkCommand implements Callable<Integer> {
                 Math.max(termLength, limits.termLength()));
         print(
                 console,
-                "A stream has three terms, " + DoctorCommand.size(memoryBytes / 2)
+                "A stream has three terms, " + HostFacts.size(memoryBytes / 2)
                         + ". One sender gets at most half of the receiver's memory.",
                 ReceiveLimits.MEMORY_PROPERTY,
                 Math.max(memoryBytes, limits.memoryBytes()));
@@ -125,14 +125,13 @@ final class TuneLinkCommand implements Callable<Integer> {
                 .ifPresent(memory -> {
                     int fitting = termLength;
                     while (4 * LinkMemory.streamBytes(fitting) > memory.freeBytes()
-                            && fitting > ChannelProfile.TERM_MINIMUM) {
+                            && fitting > ChannelLimits.TERM_MINIMUM) {
                         fitting /= 2;
                     }
-                    console.error(
-                            "/dev/shm: " + DoctorCommand.size(memory.freeBytes()) + " are free, but a receiver needs "
-                                    + DoctorCommand.size(neededBytes) + ". Enlarge it, or set "
-                                    + SessionEndpoint.TERM_LENGTH_PROPERTY + "=" + fitting + " for "
-                                    + megabits(LinkMemory.rate(fitting, roundTripNs)));
+                    console.error("/dev/shm: " + HostFacts.size(memory.freeBytes()) + " are free, but a receiver needs "
+                            + HostFacts.size(neededBytes) + ". Enlarge it, or set "
+                            + SessionEndpoint.TERM_LENGTH_PROPERTY + "=" + fitting + " for "
+                            + megabits(LinkMemory.rate(fitting, roundTripNs)));
                 });
     }
 

@@ -2,6 +2,7 @@ package io.venation.cli;
 
 import io.venation.hashing.Kernels;
 import io.venation.nativehash.ProcessDirectory;
+import io.venation.tuning.Profile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -61,6 +62,13 @@ public final class VenationMain implements Runnable {
             scope = ScopeType.INHERIT,
             description = "Print log messages and the stack traces of errors.")
     private boolean verbose;
+
+    @Option(
+            names = "--profile",
+            paramLabel = "NAME",
+            scope = ScopeType.INHERIT,
+            description = "Settings for streams: default, low-latency, small, or a profile of `venation tune`.")
+    private String profile;
 
     @Spec
     private CommandSpec spec;
@@ -143,6 +151,7 @@ public final class VenationMain implements Runnable {
                     if (verbose) {
                         System.setProperty(LOG_LEVEL, "info");
                     }
+                    selectProfile(parsed.asCommandLineList().getLast());
                     ProcessDirectory.deleteDead(Path.of("/dev/shm")); // also if this command starts no media driver
                     return new CommandLine.RunLast().execute(parsed);
                 })
@@ -166,6 +175,19 @@ public final class VenationMain implements Runnable {
         final int exitCode = execute(commandLine, args);
         console.write(RawText.encode(printed.toString()));
         return exitCode;
+    }
+
+    /** Reads the profile before the command begins, so that a wrong one is a usage error. */
+    private void selectProfile(final CommandLine command) {
+        final String name = profile == null ? System.getProperty(Profile.PROPERTY) : profile;
+        if (name != null) {
+            try {
+                Profile.named(name);
+            } catch (final IllegalArgumentException e) {
+                throw new ParameterException(command, e.getMessage(), e);
+            }
+            System.setProperty(Profile.PROPERTY, name);
+        }
     }
 
     private int execute(final CommandLine commandLine, final String[] args) throws Exception {

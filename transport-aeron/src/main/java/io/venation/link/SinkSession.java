@@ -187,7 +187,8 @@ final class SinkSession implements SessionHandler, FrameBlockHandler {
                 session.frameImage(),
                 () -> new FrameVerifier(context.kernels(), journal().suite()),
                 journal().next(),
-                null);
+                null,
+                context.totals());
         repeats = deduplicates ? new RepeatedInput(sink.options().directory(), journal(), context.kernels()) : null;
         reportedNext = journal().control().durable();
         if (repair == null) {
@@ -330,6 +331,9 @@ final class SinkSession implements SessionHandler, FrameBlockHandler {
     public void onEnd(final SessionException reason) {
         failure = reason;
         if (status != null) {
+            if (hasProgressed) { // the source sends only durable frames, and some can have followed its last report
+                status.durable(Math.max(status.durable(), journal().next()), status.heardMs());
+            }
             status.streaming(false);
             status.failure(reason == null ? "" : reason.getMessage());
         }

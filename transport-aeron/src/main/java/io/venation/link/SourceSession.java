@@ -120,7 +120,8 @@ final class SourceSession implements SessionHandler {
                 String.valueOf(source.directory().toAbsolutePath().normalize().getFileName()));
         frames = new FramePublication(
                 session.framePublication(),
-                new FrameSealer(context.kernels(), control.header().suite(), true));
+                new FrameSealer(context.kernels(), control.header().suite(), true),
+                context.totals());
         sent = new JournalReader(source.directory(), control, context.kernels());
         reported = new JournalReader(source.directory(), control, context.kernels());
         repair = new RepairExchange(session, source.directory(), control, context.kernels(), source::report);

@@ -123,7 +123,8 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
                         session.frameImage(),
                         () -> new FrameVerifier(context.kernels(), session.peerSuite()),
                         0,
-                        null));
+                        null,
+                        context.totals()));
     }
 
     /**

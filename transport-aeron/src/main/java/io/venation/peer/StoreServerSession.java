@@ -121,7 +121,9 @@ final class StoreServerSession implements SessionHandler {
     public void onOpen() throws IOException {
         session.requireAllowed(Permission.Kind.STORE_READ, "");
         frames = new FramePublication(
-                session.framePublication(), new FrameSealer(context.kernels(), options.suite(), true));
+                session.framePublication(),
+                new FrameSealer(context.kernels(), options.suite(), true),
+                context.totals());
         store = new StoreReader(options.directory(), context.kernels(), VerifyPolicy.NEVER);
         leaveIfDone();
     }

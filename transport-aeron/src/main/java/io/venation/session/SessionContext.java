@@ -2,6 +2,7 @@ package io.venation.session;
 
 import io.aeron.Aeron;
 import io.venation.aeron.ChannelKeys;
+import io.venation.aeron.StreamTotals;
 import io.venation.hashing.FrameKernels;
 import java.security.SecureRandom;
 import java.util.random.RandomGenerator;
@@ -17,6 +18,7 @@ import org.agrona.concurrent.SystemNanoClock;
  * @param random  creates session ids. If other processes can guess them, they can disturb a session on IPC.
  * @param nodes   authenticates the peers of UDP sessions and encrypts these; null to do neither.
  * @param isOpen  whether sessions without keys may leave this machine.
+ * @param totals  receives the counters of all streams of frames; null if nothing reads them.
  */
 public record SessionContext(
         Aeron aeron,
@@ -24,7 +26,19 @@ public record SessionContext(
         NanoClock clock,
         RandomGenerator random,
         NodeConnections nodes,
-        boolean isOpen) {
+        boolean isOpen,
+        StreamTotals totals) {
+    /** Creates a context without totals. */
+    public SessionContext(
+            final Aeron aeron,
+            final FrameKernels kernels,
+            final NanoClock clock,
+            final RandomGenerator random,
+            final NodeConnections nodes,
+            final boolean isOpen) {
+        this(aeron, kernels, clock, random, nodes, isOpen, null);
+    }
+
     /**
      * Returns a context with the system's clock and randomness, for sessions on this machine.
      *
@@ -46,6 +60,15 @@ public record SessionContext(
      */
     public static SessionContext of(final Aeron aeron, final FrameKernels kernels, final NodeConnections nodes) {
         return new SessionContext(aeron, kernels, SystemNanoClock.INSTANCE, new SecureRandom(), nodes, nodes == null);
+    }
+
+    /**
+     * Returns the same context with new totals, which {@link io.venation.aeron.CounterMetrics} and AeronStat read.
+     *
+     * @return the context.
+     */
+    public SessionContext counted() {
+        return new SessionContext(aeron, kernels, clock, random, nodes, isOpen, new StreamTotals(aeron));
     }
 
     /**

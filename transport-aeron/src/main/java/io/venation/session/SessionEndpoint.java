@@ -6,6 +6,8 @@ import io.aeron.CommonContext;
 import io.aeron.Subscription;
 import io.venation.aeron.ChannelProfile;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.tuning.ChannelLimits;
+import io.venation.tuning.Profile;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -33,11 +35,9 @@ public record SessionEndpoint(
     /** System property: the term length of frame streams to other machines, a power of two from 512 KiB to 1 GiB. */
     public static final String TERM_LENGTH_PROPERTY = "venation.line.term";
 
-    private static final int FRAME_TERM_LENGTH = 16 * 1024 * 1024;
     /** Half a term is the window, which must hold three times bandwidth × delay: enough for 500 Mbit/s at 80 ms. */
     private static final int LINE_TERM_LENGTH = 32 * 1024 * 1024;
 
-    private static final int LOOPBACK_TERM_LENGTH = 4 * 1024 * 1024;
     private static final int CONTROL_TERM_LENGTH = 256 * 1024;
 
     /**
@@ -53,7 +53,7 @@ public record SessionEndpoint(
         final String frames = new ChannelUriStringBuilder()
                 .media(CommonContext.IPC_MEDIA)
                 .mtu(ChannelProfile.IPC_MTU)
-                .termLength(FRAME_TERM_LENGTH)
+                .termLength(Profile.current().ipcTermLength())
                 .build();
         return new SessionEndpoint("ipc", null, null, frames, control, control);
     }
@@ -63,8 +63,8 @@ public record SessionEndpoint(
      *
      * @param host its name or address.
      * @param port its UDP port, 1..65535.
-     * @param mtu  bytes of a datagram, a multiple of 32 up to {@link ChannelProfile#MTU_LIMIT}; 0 for {@link
-     *     ChannelProfile#LOOPBACK_MTU} on loopback and {@link ChannelProfile#NETWORK_MTU} elsewhere.
+     * @param mtu  bytes of a datagram, a multiple of 32 up to {@link ChannelLimits#MTU_LIMIT}; 0 for {@link
+     *     ChannelProfile#mtu}.
      * @return the sender's channels.
      * @throws IOException if the host is unknown or unreachable.
      */
@@ -88,10 +88,9 @@ public record SessionEndpoint(
             final String host, final int port, final int mtu, final long frameLimit, final int receivePort)
             throws IOException {
         final InetAddress remote = InetAddress.getByName(host);
-        final int chosenMtu = mtu != 0 ? mtu : ChannelProfile.mtu(remote);
-        if (!ChannelProfile.isMtu(chosenMtu)) {
-            throw new IllegalArgumentException("mtu=" + mtu + ": must be a multiple of 32 from "
-                    + ChannelProfile.MTU_MINIMUM + " to " + ChannelProfile.MTU_LIMIT);
+        final int chosenMtu = mtu != 0 ? mtu : ChannelProfile.mtu(remote, Profile.current());
+        if (!ChannelLimits.isMtu(chosenMtu)) {
+            throw new IllegalArgumentException("mtu=" + mtu + ": must be " + ChannelLimits.MTU_RULE);
         }
         final InetAddress local;
         try (DatagramSocket probe = new DatagramSocket()) {
@@ -171,7 +170,7 @@ public record SessionEndpoint(
         }
         final InetAddress remote = InetAddress.getByName(host(sourceIdentity));
         return udp(bracketed(host(sourceIdentity)) + ":" + framesPort)
-                .mtu(mtu != 0 ? mtu : ChannelProfile.mtu(remote))
+                .mtu(mtu != 0 ? mtu : ChannelProfile.mtu(remote, Profile.current()))
                 .termLength(frameTermLength(remote, Long.MAX_VALUE))
                 .build();
     }
@@ -199,11 +198,11 @@ public record SessionEndpoint(
      * needed.
      */
     private static int frameTermLength(final InetAddress remote, final long frameLimit) {
-        final int longest = remote.isLoopbackAddress() ? LOOPBACK_TERM_LENGTH : lineTermLength();
+        final int longest = remote.isLoopbackAddress() ? Profile.current().loopbackTermLength() : lineTermLength();
         return frameLimit >= longest / 2 / SealedFrameLayout.STRIDE
                 ? longest
                 : Math.max(
-                        ChannelProfile.TERM_MINIMUM,
+                        ChannelLimits.TERM_MINIMUM,
                         BitUtil.findNextPositivePowerOfTwo((int) frameLimit * SealedFrameLayout.STRIDE * 2));
     }
 
@@ -215,7 +214,7 @@ public record SessionEndpoint(
      */
     public static int lineTermLength() {
         final int length = SystemUtil.getSizeAsInt(TERM_LENGTH_PROPERTY, LINE_TERM_LENGTH);
-        if (!BitUtil.isPowerOfTwo(length) || length < ChannelProfile.TERM_MINIMUM || length > 1 << 30) {
+        if (!ChannelLimits.isTermLength(length)) {
             throw new IllegalArgumentException(
                     TERM_LENGTH_PROPERTY + "=" + length + ": must be a power of two from 512 KiB to 1 GiB");
         }

@@ -89,7 +89,11 @@ final class InboundTransfer implements SessionHandler {
         final String mechanism = context.kernels().mechanism().label();
         frames = new FrameInput(
                 new FrameImage(
-                        session.frameImage(), () -> new FrameVerifier(Kernels.select(mechanism), suite), 0, pool),
+                        session.frameImage(),
+                        () -> new FrameVerifier(Kernels.select(mechanism), suite),
+                        0,
+                        pool,
+                        context.totals()),
                 context.kernels(),
                 options.receipts() == null ? null : new ReceiptFile(options.receipts()));
     }

@@ -74,7 +74,8 @@ final class OutboundTransfer implements SessionHandler {
     @Override
     public void onOpen() {
         final FrameSealer sealer = new FrameSealer(context.kernels(), suite, true);
-        frames = new FrameOutput(session, new FramePublication(session.framePublication(), sealer), context.kernels());
+        frames = new FrameOutput(
+                session, new FramePublication(session.framePublication(), sealer, context.totals()), context.kernels());
         final TransferRequestEncoder request = session.out().begin(new TransferRequestEncoder());
         switch (source) {
             case final TransferSource.Files files -> {

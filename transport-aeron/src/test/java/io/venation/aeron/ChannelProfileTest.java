@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.driver.Configuration;
 import io.venation.security.DatagramLayout;
+import io.venation.tuning.ChannelLimits;
+import io.venation.tuning.Profile;
 import java.net.InetAddress;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +15,10 @@ final class ChannelProfileTest {
     private static final int UDP_HEADER = 8;
 
     private static int packetLength(final String address, final int ipHeader) throws Exception {
-        return ChannelProfile.mtu(InetAddress.getByName(address)) + DatagramLayout.OVERHEAD + UDP_HEADER + ipHeader;
+        return ChannelProfile.mtu(InetAddress.getByName(address), Profile.current())
+                + DatagramLayout.OVERHEAD
+                + UDP_HEADER
+                + ipHeader;
     }
 
     @Test
@@ -25,8 +30,8 @@ final class ChannelProfileTest {
 
     @Test
     void shouldLimitTheMtuToWhatAeronReceives() {
-        assertTrue(ChannelProfile.isMtu(ChannelProfile.MTU_LIMIT));
-        assertTrue(ChannelProfile.MTU_LIMIT + DatagramLayout.OVERHEAD <= Configuration.MAX_UDP_PAYLOAD_LENGTH);
-        assertTrue(ChannelProfile.MTU_LIMIT + 32 + DatagramLayout.OVERHEAD > Configuration.MAX_UDP_PAYLOAD_LENGTH);
+        assertTrue(ChannelLimits.isMtu(ChannelLimits.MTU_LIMIT));
+        assertTrue(ChannelLimits.MTU_LIMIT + DatagramLayout.OVERHEAD <= Configuration.MAX_UDP_PAYLOAD_LENGTH);
+        assertTrue(ChannelLimits.MTU_LIMIT + 32 + DatagramLayout.OVERHEAD > Configuration.MAX_UDP_PAYLOAD_LENGTH);
     }
 }

@@ -22,6 +22,7 @@ import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramPeer;
 import io.venation.security.SharedSecret;
 import io.venation.transfer.Turns;
+import io.venation.tuning.Profile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -120,6 +121,7 @@ final class EncryptedChannelTest {
     private EmbeddedDriver launch(final DatagramKeys keys) throws IOException {
         final EmbeddedDriver driver = EmbeddedDriver.launch(
                 ThreadingMode.SHARED,
+                Profile.Idle.BACKOFF,
                 errors::add,
                 ReceiveLimits.ofProperties(),
                 LineOptions.ofProperties(),

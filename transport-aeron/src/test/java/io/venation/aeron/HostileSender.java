@@ -4,6 +4,7 @@ import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
+import io.venation.tuning.Profile;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -27,7 +28,7 @@ final class HostileSender implements AutoCloseable {
     int initialTermId = 7;
     int termId = initialTermId;
     int termLength = TestStream.TERM_LENGTH;
-    int mtuLength = ChannelProfile.LOOPBACK_MTU;
+    int mtuLength = Profile.current().loopbackMtu();
 
     /** The buffer of the next datagram. */
     final UnsafeBuffer datagram = new UnsafeBuffer(bytes);

@@ -12,10 +12,14 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.venation.cli.Forked;
+import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.R96Rule;
+import io.venation.metrics.Metric;
+import io.venation.metrics.Metrics;
 import io.venation.receipt.Suite;
 import io.venation.transfer.Turns;
+import io.venation.tuning.Profile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,7 +139,8 @@ final class LatticePlaneTest {
     void shouldTakeEverySettingFromItsProperty() {
         final String defaults = new PlaneContext().toString();
         assertEquals(
-                "PlaneContext{aeronDirectoryName=null, threadingMode=SHARED, mtuLength=0, termLength=16777216,"
+                "PlaneContext{profile=default{ipc.term=16m, loopback.term=4m, loopback.mtu=62400, batch=16, idle=backoff,"
+                        + " threads=shared}, aeronDirectoryName=null, threadingMode=SHARED, mtuLength=0, termLength=0,"
                         + " windowLength=0, suite=mod96+blake3, verifyMode=EAGER, sealWorkers=0, verifyWorkers=0,"
                         + " requiresContinuity=false, firstSequence=0, claimDeadlineNs=0,"
                         + " isOpen=false, receiveLimits=ReceiveLimits[termLength=67108864, memoryBytes=4294967296],"
@@ -198,7 +203,7 @@ final class LatticePlaneTest {
                 Map.of("mtu", "12480", "term-length", "16777216"),
                 parameters(ChannelProfile.publicationChannel("aeron:ipc", context)));
         assertEquals(
-                Map.of("mtu", "62400", "term-length", "16777216", "endpoint", "127.0.0.1:40123"),
+                Map.of("mtu", "62400", "term-length", "4194304", "endpoint", "127.0.0.1:40123"),
                 parameters(ChannelProfile.publicationChannel("aeron:udp?endpoint=127.0.0.1:40123", context)));
         assertEquals(
                 "62400",
@@ -384,30 +389,76 @@ final class LatticePlaneTest {
     }
 
     @Test
+    void shouldUseAProfileBelowTheOtherSettings() throws Exception {
+        final PlaneContext context = new PlaneContext(Profile.named("small")
+                .with(Profile.Key.LOOPBACK_MTU, "6272")
+                .with(Profile.Key.BATCH, "3")
+                .with(Profile.Key.THREADS, "shared-network"));
+        assertEquals(ThreadingMode.SHARED_NETWORK, context.threadingMode());
+        assertEquals(
+                Map.of("mtu", "6272", "term-length", "1048576", "endpoint", "127.0.0.1:1"),
+                parameters(ChannelProfile.publicationChannel("aeron:udp?endpoint=127.0.0.1:1", context)));
+        assertEquals(
+                Map.of("mtu", "1440", "term-length", "16777216", "endpoint", "192.0.2.1:1"),
+                parameters(ChannelProfile.publicationChannel("aeron:udp?endpoint=192.0.2.1:1", context)));
+        try (LatticePlane plane = LatticePlane.launch(context.termLength(2 << 20))) {
+            plane.addSubscription("aeron:ipc", 1);
+            final FramePublication publication = plane.addPublication("aeron:ipc", 1);
+            Turns.until(publication::isConnected);
+            assertEquals("2097152", parameters(publication.channel()).get("term-length"));
+            final FrameBatch batch = new FrameBatch();
+            assertTrue(publication.tryClaim(batch, FrameBatch.LIMIT) >= 0);
+            assertEquals(3, batch.count());
+        }
+    }
+
+    @Test
+    void shouldCountRejectedFramesByReasonUntilItIsClosed() throws Exception {
+        final Metrics metrics;
+        try (TestStream stream = new TestStream()) {
+            metrics = stream.plane.metrics();
+            final FrameSubscription subscription = stream.subscribe(TestStream.WHOLE);
+            TestStream.offer(
+                    stream.foreign(TestStream.WHOLE),
+                    TestStream.flipped(TestStream.sealed(1, 0), SealedFrameLayout.FRAME_OFFSET));
+            Turns.until(() -> subscription.poll(new Recorder().each, 1) == 1);
+            final Map<String, Double> rejected = new HashMap<>();
+            metrics.read()
+                    .values()
+                    .get(Metric.REJECTED_FRAMES_TOTAL)
+                    .forEach((labels, count) -> rejected.put(labels.get("reason"), count));
+            rejected.values().removeIf(count -> count == 0);
+            assertEquals(Map.of("digest", 1.0), rejected);
+        }
+        assertEquals(Map.of(), metrics.read().values(), "the counters are unmapped");
+    }
+
+    @Test
     void shouldWriteFlightRecorderEvents() throws Exception {
         final Path file = folder.resolve("recording.jfr");
         try (Recording recording = new Recording();
                 TestStream stream = new TestStream()) {
-            recording.enable("io.venation.FramePublication").with("period", "endChunk");
-            recording.enable("io.venation.FrameSubscription").with("period", "endChunk");
+            recording.enable("io.venation.Metric").with("period", "endChunk");
             recording.start();
             final FrameSubscription subscription = stream.subscribe(TestStream.WHOLE);
             final FramePublication publication = stream.publish(TestStream.WHOLE);
             exchange(publication, subscription);
             recording.stop();
             recording.dump(file);
-            final List<RecordedEvent> events = RecordingFile.readAllEvents(file);
-            assertEquals(2, events.size(), events::toString);
-            for (final RecordedEvent event : events) {
-                assertEquals(stream.streamId, event.getInt("streamId"));
-                assertEquals(128, event.getLong("payloadBytes"));
-                assertEquals(
-                        16,
-                        event.getLong(
-                                event.getEventType().getName().endsWith("Publication")
-                                        ? "framesSealed"
-                                        : "framesVerified"));
+            final Map<String, Double> values = new HashMap<>();
+            for (final RecordedEvent event : RecordingFile.readAllEvents(file)) {
+                if (event.getString("labels").startsWith("stream=stream " + stream.streamId + " ")) {
+                    values.put(event.getString("name"), event.getDouble("value"));
+                }
             }
+            values.remove("venation_back_pressure_total");
+            assertEquals(
+                    Map.of(
+                            "venation_sent_frames_total", 16.0,
+                            "venation_sent_bytes_total", 128.0,
+                            "venation_verified_frames_total", 16.0,
+                            "venation_verified_bytes_total", 128.0),
+                    values);
         }
         assertTrue(Files.exists(file));
     }

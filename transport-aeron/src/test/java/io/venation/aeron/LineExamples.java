@@ -23,7 +23,10 @@ public final class LineExamples {
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[LineReport.END]);
         final StatusMessageFlyweight status = new StatusMessageFlyweight(bytes);
         status.headerType(HeaderFlyweight.HDR_TYPE_SM).frameLength(StatusMessageFlyweight.HEADER_LENGTH);
-        status.sessionId(SESSION_ID).streamId(STREAM_ID).consumptionTermId(TERM_ID).receiverWindowLength(1 << 20);
+        status.sessionId(SESSION_ID)
+                .streamId(STREAM_ID)
+                .consumptionTermId(TERM_ID)
+                .receiverWindowLength(1 << 20);
         LineReport.write(bytes, 240, 1_000_000_000, 80_000_000, TERM_ID, 2 * DATAGRAM_LENGTH);
         return bytes.byteArray();
     }

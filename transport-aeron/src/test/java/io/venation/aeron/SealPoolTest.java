@@ -71,9 +71,10 @@ final class SealPoolTest {
                 stream.foreign(TestStream.WHOLE),
                 new FrameSealer(Kernels.select(), Suite.DEFAULT, false),
                 0,
+                FrameBatch.LIMIT,
                 0,
                 SystemNanoClock.INSTANCE,
-                new PublicationCounters(),
+                new PublicationCounters(null),
                 new SealPool(workerCount, sealers));
         Turns.until(publication::isConnected);
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.venation.cli.Forked;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.tuning.Profile;
 import java.io.BufferedReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ final class SoakTest {
     private static final long BYTES = SystemUtil.getSizeAsLong("venation.soak.bytes", 2L << 30);
     private static final long SLOW_BYTES = SystemUtil.getSizeAsLong("venation.soak.slow.bytes", 256L << 20);
 
-    private static final int TERM_FRAMES = new PlaneContext().termLength() / SealedFrameLayout.STRIDE;
+    private static final int TERM_FRAMES = Profile.current().ipcTermLength() / SealedFrameLayout.STRIDE;
     private static final long HEAP_SLACK_BYTES = 1L << 20;
     /** Compiled code, and memory that the compilers and malloc keep. */
     private static final long RESIDENT_SLACK_BYTES = 32L << 20;

@@ -10,6 +10,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.venation.security.DatagramKeys;
 import io.venation.transfer.Turns;
+import io.venation.tuning.Profile;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ final class SocketPollTest {
     private final ReceiveGuard guard = new ReceiveGuard(
             new ReceiveMemory(ReceiveLimits.ofProperties(), 0, clock), new DatagramKeys(), null, clock);
     private final MediaDriver.Context context = new MediaDriver.Context();
-    private final IdleStrategy idle = new DriverIdleStrategy(guard, new LineLoad(), context);
+    private final IdleStrategy idle = new DriverIdleStrategy(guard, new LineLoad(), context, Profile.Idle.BACKOFF);
 
     @AfterEach
     void clear() {
@@ -62,10 +63,11 @@ final class SocketPollTest {
     void shouldSkipOnlyAnEmptySocketAndReadItAfterEachSleep() throws Exception {
         System.setProperty(LineOptions.LOOPBACK_PROPERTY, "true");
         final InetSocketAddress target = new InetSocketAddress("127.0.0.1", FreePort.find());
-        try (MediaDriver driver = MediaDriver.launch(context.aeronDirectoryName(folder.resolve("driver").toString())
-                        .threadingMode(ThreadingMode.SHARED)
-                        .receiveChannelEndpointSupplier(guard)
-                        .congestControlSupplier(guard));
+        try (MediaDriver driver = MediaDriver.launch(
+                        context.aeronDirectoryName(folder.resolve("driver").toString())
+                                .threadingMode(ThreadingMode.SHARED)
+                                .receiveChannelEndpointSupplier(guard)
+                                .congestControlSupplier(guard));
                 Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
                 HostileSender sender = new HostileSender("127.0.0.1", target, 1)) {
             aeron.addSubscription("aeron:udp?endpoint=127.0.0.1:" + target.getPort(), 1);

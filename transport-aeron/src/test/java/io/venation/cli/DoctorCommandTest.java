@@ -1,118 +1,102 @@
 package io.venation.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.venation.tuning.HostFacts;
-import io.venation.tuning.HostFacts.SharedMemory;
+import io.venation.tuning.Finding;
+import io.venation.tuning.Finding.Severity;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-class DoctorCommandTest {
-    private static final int MIB = 1 << 20;
-    private static final List<String> NATIVE =
-            List.of("kernel native: avx2, in use (auto)", "kernel scalar: -, available");
+final class DoctorCommandTest {
+    private static final Finding GOOD = Finding.ok("jdk", "25");
+    private static final Finding SLOW = Finding.warning("governor", "powersave", "It is slow.", "echo performance");
+    private static final Finding UNSAFE = new Finding("disk sync", Severity.ERROR, "tmpfs", "Use a disk.", null);
+
+    @TempDir
+    private Path folder;
 
     @Test
-    void shouldFindNothingToDoOnAGoodHost() {
-        final HostFacts facts = new HostFacts(
-                "Linux 6.1 amd64",
-                "Somebody 25",
-                8,
-                16L << 30,
-                Optional.of(new SharedMemory(8L << 30, 4L << 30)),
-                Optional.of("madvise"));
-        assertEquals(
-                List.of(
-                        "ok    jdk                     Somebody 25",
-                        "ok    operating system        Linux 6.1 amd64",
-                        "ok    kernel native           avx2, in use (auto)",
-                        "ok    kernel scalar           -, available",
-                        "ok    cores                   8",
-                        "ok    memory                  16.0 GiB",
-                        "ok    shared memory           4.0 GiB free of 8.0 GiB in /dev/shm",
-                        "ok    transparent huge pages  madvise"),
-                lines(facts, NATIVE));
+    void shouldExitWithTheHighestSeverity() {
+        assertEquals(0, DoctorCommand.exitCode(List.of(GOOD)));
+        assertEquals(3, DoctorCommand.exitCode(List.of(SLOW, GOOD)));
+        assertEquals(4, DoctorCommand.exitCode(List.of(SLOW, UNSAFE, GOOD)));
     }
 
     @Test
-    void shouldSayWhatToDoOnAPoorHost() {
-        final HostFacts facts = new HostFacts(
-                "Linux 6.1 amd64",
-                "Somebody 25",
-                1,
-                1L << 30,
-                Optional.of(new SharedMemory(64 * MIB, 64 * MIB)),
-                Optional.of("always"));
-        final List<String> kernels =
-                List.of("kernel vector: 256, in use (auto)", "kernel native: not available: no compiler was found");
+    void shouldPrintEvidenceAdviceAndCommand() {
         assertEquals(
                 List.of(
-                        "ok    kernel vector           256, in use (auto)",
-                        "warn  kernel native           not available: no compiler was found: it is the fastest; install gcc"
-                                + " or clang and build again",
-                        "warn  cores                   1: sender, driver and receiver take turns; give this process two or"
-                                + " more",
-                        "ok    memory                  1.0 GiB",
-                        "warn  shared memory           64.0 MiB free of 64.0 MiB in /dev/shm: terms need 256.0 MiB; remove"
-                                + " unused files there, or run 'sudo mount -o remount,size=1g /dev/shm' (containers:"
-                                + " --shm-size=1g)",
-                        "warn  transparent huge pages  always: compaction can stall frames for milliseconds; run 'echo"
-                                + " madvise | sudo tee /sys/kernel/mm/transparent_hugepage/enabled'"),
-                lines(facts, kernels).subList(2, 8));
+                        "ok     jdk                  25",
+                        "warn   governor             powersave",
+                        "                            It is slow.",
+                        "                            $ echo performance"),
+                DoctorCommand.text(List.of(GOOD, SLOW)));
+        assertEquals(
+                List.of("echo performance"),
+                DoctorCommand.script(List.of(GOOD, SLOW, UNSAFE)).stream()
+                        .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                        .toList());
     }
 
     @Test
-    void shouldManageWithoutTheFactsOfLinux() {
-        final HostFacts facts =
-                new HostFacts("Mac OS X 15 aarch64", "Somebody 25", 8, 16L << 30, Optional.empty(), Optional.empty());
-        final List<String> lines = lines(facts, NATIVE);
+    void shouldAskForTheNativeKernels() {
         assertEquals(
-                List.of(
-                        "ok    shared memory           no /dev/shm, terms are in the temporary directory",
-                        "ok    transparent huge pages  none"),
-                lines.subList(6, 8));
+                Severity.WARN,
+                DoctorCommand.kernel("kernel native: not available: no compiler")
+                        .severity());
+        assertEquals(Finding.ok("kernel native", "avx2, in use"), DoctorCommand.kernel("kernel native: avx2, in use"));
     }
 
     @Test
     void shouldRunOnThisHost() throws IOException {
-        final CommandRun text = CommandRun.of("doctor");
-        assertEquals(0, text.exitCode());
-        assertEquals("", text.err());
-        assertTrue(text.out().lines().allMatch(line -> line.matches("(ok|warn) +\\S.*")), text.out());
+        final CommandRun run = CommandRun.of("doctor", "--json", "--dir", folder.toString());
+        assertEquals("", run.err());
+        final List<Map<?, ?>> findings = JSON.std.listFrom(run.out()).stream()
+                .<Map<?, ?>>map(each -> (Map<?, ?>) each)
+                .toList();
+        final List<?> severities =
+                findings.stream().map(each -> each.get("severity")).toList();
+        assertEquals(severities.contains("error") ? 4 : severities.contains("warn") ? 3 : 0, run.exitCode());
+        assertTrue(findings.getLast().get("evidence").toString().contains(" in " + folder), run::toString);
+        final CommandRun missing = CommandRun.of("doctor", "--dir", folder + "/missing");
+        assertEquals(1, missing.exitCode());
+        assertTrue(missing.err().contains("missing: No such file or directory"), missing::toString);
+    }
 
-        final CommandRun json = CommandRun.of("doctor", "--json");
-        assertEquals(0, json.exitCode());
-        assertEquals(1, json.out().lines().count());
-        final Object[] checks = JSON.std.arrayFrom(json.out());
-        assertEquals(text.out().lines().count(), checks.length);
-        for (final Object each : checks) {
-            final Map<?, ?> check = (Map<?, ?>) each;
-            assertEquals(
-                    "ok".equals(check.get("status"))
-                            ? Set.of("check", "status", "finding")
-                            : Set.of("check", "status", "finding", "advice"),
-                    check.keySet());
+    @Test
+    void shouldNotLetAPathIntoTheScript() throws IOException {
+        assumeTrue(Files.isWritable(Path.of("/dev/shm")));
+        final Path memory = Files.createTempDirectory(Path.of("/dev/shm"), "doctor\nreboot ");
+        try {
+            final CommandRun run = CommandRun.of("doctor", "--script", "--dir", memory.toString());
+            assertEquals(4, run.exitCode(), run::toString);
+            assertTrue(run.out().contains("reboot"), run::toString);
+            assertFalse(run.out().contains("\nreboot"), run::toString);
+        } finally {
+            Files.delete(memory);
         }
     }
 
     @Test
-    void shouldPrintSizesInTheirLargestUnit() {
-        assertEquals("0 B", DoctorCommand.size(0));
-        assertEquals("1023 B", DoctorCommand.size(1023));
-        assertEquals("1.0 KiB", DoctorCommand.size(1024));
-        assertEquals("1.5 MiB", DoctorCommand.size(3 << 19));
-        assertEquals("8.0 EiB", DoctorCommand.size(Long.MAX_VALUE));
-    }
-
-    private static List<String> lines(final HostFacts facts, final List<String> kernels) {
-        return DoctorCommand.checks(facts, kernels).stream()
-                .map(DoctorCommand.Check::line)
-                .toList();
+    void shouldNameButKeepTheLeftoversOfOtherUsers() throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can give a file away");
+        final Path running = Files.createDirectory(folder.resolve("venation-1-0000000000001-1"));
+        Files.setAttribute(running, "unix:uid", 4_321);
+        assertEquals(Severity.OK, DoctorCommand.leftovers(List.of(folder)).severity());
+        final Path dead = Files.createDirectory(folder.resolve("venation-999999999-0000000000001-1"));
+        Files.setAttribute(dead, "unix:uid", 1_234);
+        final Finding finding = DoctorCommand.leftovers(List.of(folder));
+        assertEquals(dead.toString(), finding.evidence());
+        assertEquals("sudo -u '#1234' 'venation' doctor >/dev/null", finding.command());
+        assertTrue(Files.exists(dead));
     }
 }

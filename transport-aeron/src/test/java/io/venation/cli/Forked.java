@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.security.Secrets;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,17 @@ public final class Forked implements AutoCloseable {
     static CommandRun run(final List<String> before, final Map<String, String> environment, final String... arguments)
             throws Exception {
         try (Forked forked = start(before, environment, arguments)) {
+            return forked.outcome();
+        }
+    }
+
+    /** Runs a command that starts other JVMs. They inherit the flags of this class, and so start in half the time. */
+    static CommandRun withInput(final byte[] input, final String... arguments) throws Exception {
+        try (Forked forked = start(List.of(), Map.of(), arguments)) {
+            try (OutputStream in = forked.process.getOutputStream()) {
+                in.write(input);
+            }
+            forked.process.waitFor(); // the test has a timeout
             return forked.outcome();
         }
     }

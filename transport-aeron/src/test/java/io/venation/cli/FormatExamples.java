@@ -125,7 +125,8 @@ final class FormatExamples {
 
     private void addFrame(final long frame) {
         OffHeap.put(frame + SealedFrameLayout.FRAME_OFFSET, HELLO, 0, HELLO.length);
-        new FrameSealer(kernels, Suite.DEFAULT, true).seal(frame, SealedFrameLayout.LENGTH, 1, 0, new int[] {HELLO.length});
+        new FrameSealer(kernels, Suite.DEFAULT, true)
+                .seal(frame, SealedFrameLayout.LENGTH, 1, 0, new int[] {HELLO.length});
         add("sealed-frame", bytes(frame, SealedFrameLayout.LENGTH));
 
         final long receipt = frame + SealedFrameLayout.RECEIPT_OFFSET;
@@ -169,7 +170,8 @@ final class FormatExamples {
 
         final DirectoryWriter directory = new DirectoryWriter(store);
         for (int i = 1_000; i < 2_000; i++) {
-            directory.add(new DirectoryEntry.File(ByteName.of("f" + i), 0644, ReleaseRecorder.TIME, HELLO.length, hello));
+            directory.add(
+                    new DirectoryEntry.File(ByteName.of("f" + i), 0644, ReleaseRecorder.TIME, HELLO.length, hello));
         }
         add(
                 "roots",
@@ -184,7 +186,10 @@ final class FormatExamples {
         for (final String entry : List.of("a", "b", "c")) {
             tree.append(hasher.leaf(entry.getBytes(UTF_8)));
         }
-        add("merkle-proof", tree.inclusionProof(1, 3).toBytes(), bytes(tree.head().root()));
+        add(
+                "merkle-proof",
+                tree.inclusionProof(1, 3).toBytes(),
+                bytes(tree.head().root()));
     }
 
     private void addRecorded(final Recording recording) {
@@ -238,8 +243,11 @@ final class FormatExamples {
         Files.write(directory.keys().path().resolve("invitations"), counting());
         directory.address("10.0.0.1:40920");
         final byte[] secret = directory.invite(TIME_MS).secret();
-        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[MessageHeaderEncoder.ENCODED_LENGTH + JoinEncoder.BLOCK_LENGTH]);
-        new JoinEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder()).putSecret(secret, 0, secret.length);
+        final UnsafeBuffer buffer =
+                new UnsafeBuffer(new byte[MessageHeaderEncoder.ENCODED_LENGTH + JoinEncoder.BLOCK_LENGTH]);
+        new JoinEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .putSecret(secret, 0, secret.length);
         add("join", buffer.byteArray());
     }
 
@@ -249,23 +257,32 @@ final class FormatExamples {
         add("node-id", key.publicKey(), bytes(node));
 
         final Statement delivery = new Statement(
-                network, 0, Statement.Kind.DELIVERY, new Digest(1, 2, 3, 4), Payload.of(HELLO).receiptId());
+                network,
+                0,
+                Statement.Kind.DELIVERY,
+                new Digest(1, 2, 3, 4),
+                Payload.of(HELLO).receiptId());
         final byte[] signed = key.sign(delivery.toBytes());
         final Signature signature =
                 new Signature(Digest.read(key.publicKey(), 0), Digest.read(signed, 0), Digest.read(signed, 32));
         add("certificate", new Certificate(delivery, List.of(new Certificate.Vote(node, signature))).toBytes());
 
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        final int length = new OverlayCodec().encode(Overlay.stateOf(List.of(Member.at(node, "10.0.0.1:40920"))), buffer, 0);
+        final int length =
+                new OverlayCodec().encode(Overlay.stateOf(List.of(Member.at(node, "10.0.0.1:40920"))), buffer, 0);
         add("overlay-state", Arrays.copyOf(buffer.byteArray(), length));
 
         final LedgerState state = new LedgerState(2, 1, 3, new Digest(4, 0, 0, 0), new Digest(5, 0, 0, 0), TIME_MS);
         add("ledger-state", state.toBytes(), state.statement(network).toBytes());
         add("map-command", OrderedMap.put("colour".getBytes(UTF_8), "green".getBytes(UTF_8)));
-        add("store-command", StoreCommand.close(Digest.read(counting(), 0), new Digest(1, 0, 0, 0)).toBytes());
+        add(
+                "store-command",
+                StoreCommand.close(Digest.read(counting(), 0), new Digest(1, 0, 0, 0))
+                        .toBytes());
 
-        final List<Digest> members =
-                IntStream.rangeClosed(1, 4).mapToObj(i -> new Digest(i, 0, 0, 0)).toList();
+        final List<Digest> members = IntStream.rangeClosed(1, 4)
+                .mapToObj(i -> new Digest(i, 0, 0, 0))
+                .toList();
         final Epoch epoch = new Epoch(2, 1, members, Epoch.Trust.NOBODY);
         final ConsensusExamples consensus = new ConsensusExamples(network, epoch, TIME_MS);
         add("first-block", epoch.toBytes(), consensus.block(), consensus.vote());

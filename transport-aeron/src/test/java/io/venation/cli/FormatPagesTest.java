@@ -27,8 +27,10 @@ class FormatPagesTest {
     private static final Path ROOT = Path.of(System.getProperty("venation.root"));
     private static final Pattern EXAMPLE = Pattern.compile("```hex (\\S+)\n(.*?)```", Pattern.DOTALL);
     private static final Pattern ZEROS = Pattern.compile("00\\*(\\d+)");
-    private static final Pattern SCHEMA = Pattern.compile("<sbe:messageSchema[^>]*\\sid=\"(\\d+)\"\\s+version=\"(\\d+)\"");
-    private static final Pattern SCHEMA_ROW = Pattern.compile("(?m)^\\| \\[(\\w+\\.xml)]\\(\\S+\\) \\| (\\d+) \\| (\\d+) \\|");
+    private static final Pattern SCHEMA =
+            Pattern.compile("<sbe:messageSchema[^>]*\\sid=\"(\\d+)\"\\s+version=\"(\\d+)\"");
+    private static final Pattern SCHEMA_ROW =
+            Pattern.compile("(?m)^\\| \\[(\\w+\\.xml)]\\(\\S+\\) \\| (\\d+) \\| (\\d+) \\|");
     private static final Pattern MESSAGE = Pattern.compile("<sbe:message name=\"(\\w+)\"");
 
     @TempDir
@@ -90,9 +92,10 @@ class FormatPagesTest {
     @Test
     void shouldListEachSchemaWithItsIdAndVersion() throws IOException {
         final Set<String> declared = new TreeSet<>();
-        schemas().forEach((name, text) -> SCHEMA.matcher(text)
-                .results()
-                .forEach(schema -> declared.add(name + " " + schema.group(1) + " " + schema.group(2))));
+        schemas()
+                .forEach((name, text) -> SCHEMA.matcher(text)
+                        .results()
+                        .forEach(schema -> declared.add(name + " " + schema.group(1) + " " + schema.group(2))));
 
         final Set<String> listed = SCHEMA_ROW
                 .matcher(pages())
@@ -102,7 +105,10 @@ class FormatPagesTest {
 
         assertEquals(declared, listed);
         assertEquals(
-                schemas().keySet().stream().filter(name -> !name.endsWith("-types.xml")).count(), listed.size());
+                schemas().keySet().stream()
+                        .filter(name -> !name.endsWith("-types.xml"))
+                        .count(),
+                listed.size());
     }
 
     @Test

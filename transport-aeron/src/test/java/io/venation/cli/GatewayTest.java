@@ -15,6 +15,7 @@ import io.venation.frame.OffHeap;
 import io.venation.hashing.Kernels;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeDirectory;
+import io.venation.host.NodeMetrics;
 import io.venation.host.VenationNode;
 import io.venation.object.ObjectNodes;
 import io.venation.receipt.Digest;
@@ -144,9 +145,16 @@ final class GatewayTest {
                 .statusFormat(NodeStatusText::of));
         page = StatusPage.open(
                 StatusPage.DEFAULT_PORT,
-                node,
-                new Gateway(
-                        NAMES::get, GatewayTest::frame, folder.resolve("store").toString()));
+                null,
+                new StatusPage.Content(
+                        "venation node start",
+                        directory,
+                        List.of(new NodeMetrics(node)),
+                        () -> NodeStatusText.fields(node.status().join()),
+                        new Gateway(
+                                NAMES::get,
+                                GatewayTest::frame,
+                                folder.resolve("store").toString())));
         port = Integer.parseInt(page.address().replaceAll(".*:|/", ""));
     }
 

@@ -10,10 +10,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.ServiceLoader;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Command;
 
 /** Tests that the help of each command has exit codes and valid examples, and that its lines fit a terminal. */
+@Timeout(600)
 class HelpTest {
     private static final int WIDTH = 80;
 
@@ -21,7 +23,7 @@ class HelpTest {
     private Path folder;
 
     @Test
-    void shouldGiveAnExampleOfEachCommand() {
+    void shouldGiveAnExampleOfEachCommand() throws Exception {
         final List<String> commands = new ArrayList<>(List.of(""));
         ServiceLoader.load(VenationCommand.class).stream().forEach(provider -> add("", provider.type(), commands));
         for (final String command : commands) {
@@ -39,7 +41,9 @@ class HelpTest {
                     .map(line -> line.substring("  venation ".length()))
                     .toList();
             assertFalse(examples.isEmpty(), command);
-            examples.forEach(this::assertValid);
+            for (final String example : examples) {
+                assertValid(example);
+            }
         }
     }
 
@@ -52,7 +56,7 @@ class HelpTest {
     }
 
     /** Runs an example without the files that it needs. Only a usage error counts. Skips commands that need a peer. */
-    private void assertValid(final String example) {
+    private void assertValid(final String example) throws Exception {
         if (!example.contains(":409")) {
             final String line = example.replaceAll(" >.*", "")
                     .replaceAll("(?<= )/(srv|tmp|mnt)/", folder + "/")
@@ -60,7 +64,9 @@ class HelpTest {
             final String more = line.startsWith("keys")
                     ? " --keys " + folder.resolve("keys")
                     : line.equals("sim nodes") ? " --seeds 1" : ""; // not the 1,000 of the default
-            assertNotEquals(VenationMain.EXIT_USAGE, run(line + more).exitCode(), example);
+            final CommandRun run =
+                    line.startsWith("try ") ? Forked.withInput(new byte[0], line.split(" ")) : run(line + more);
+            assertNotEquals(VenationMain.EXIT_USAGE, run.exitCode(), example);
         }
     }
 

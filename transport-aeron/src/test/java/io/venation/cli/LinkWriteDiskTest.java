@@ -47,7 +47,8 @@ final class LinkWriteDiskTest {
                     () -> VenationMain.run(new String[] {"link", "write", journal.toString(), "--json"}, console));
             final Thread thread = Thread.ofPlatform().daemon().start(command);
             try {
-                Turns.until(() -> command.isDone() || err.size() > 0 && thread.getState() == Thread.State.TIMED_WAITING);
+                Turns.until(
+                        () -> command.isDone() || err.size() > 0 && thread.getState() == Thread.State.TIMED_WAITING);
                 assertFalse(command.isDone(), err::toString);
                 try (JournalControl control = JournalControl.open(journal)) {
                     final long writtenCount = control.written();

@@ -147,7 +147,9 @@ class Release010Test {
             final TreeWriter writer = new TreeWriter(store, TreeSalt.OPEN);
             assertEquals(roots.get("map"), writer.apply(writer.empty(), ReleaseRecorder.mapEntries()));
             assertEquals(FILE_TREE_ROOT, roots.get("monday"));
-            assertEquals(FILE_TREE_ROOT, new FileTreeImporter(store, bytes -> {}).put(source).root());
+            assertEquals(
+                    FILE_TREE_ROOT,
+                    new FileTreeImporter(store, bytes -> {}).put(source).root());
         }
     }
 
@@ -157,7 +159,8 @@ class Release010Test {
 
     /** Returns the head that the journal has recorded, after it was computed again from the last segment. */
     private static String chainHead(final Path journal) throws IOException {
-        final Object head = Json.parse(run("link", "status", journal, "--json").out()).get("chain_head");
+        final Object head =
+                Json.parse(run("link", "status", journal, "--json").out()).get("chain_head");
         final String inspected =
                 run("inspect", journal.resolve("frames-0000000000000004")).out();
         assertTrue(inspected.endsWith(" 0 bad, chain head " + head + "\n"), inspected);
@@ -199,7 +202,8 @@ class Release010Test {
         assertEquals(NODE, keys.key().id().toString());
         assertEquals(new Digest(1, 2, 3, 4), trusted.id().digest());
         assertEquals("10.0.0.2:40912", trusted.address());
-        assertTrue(trusted.allows(Permission.Kind.SEND, "/srv/inbox") && trusted.allows(Permission.Kind.READ, "orders"));
+        assertTrue(
+                trusted.allows(Permission.Kind.SEND, "/srv/inbox") && trusted.allows(Permission.Kind.READ, "orders"));
     }
 
     /** Gives a header the version 99 and the matching checksum. */
@@ -294,9 +298,13 @@ class Release010Test {
                     offering(controlStream, requests),
                     offering(frameStream, frames),
                     receiver);
-            final int replyCount = summaries.getFirst().ok() ? recording.messages(session + "/replies").size() : 0;
+            final int replyCount = summaries.getFirst().ok()
+                    ? recording.messages(session + "/replies").size()
+                    : 0;
             Turns.until(
-                    () -> replies.size() >= replyCount, receiver, Turns.of(() -> replyStream.poll(assembler, replyCount)));
+                    () -> replies.size() >= replyCount,
+                    receiver,
+                    Turns.of(() -> replyStream.poll(assembler, replyCount)));
         }
         return new Replay(summaries.getFirst(), replies);
     }

@@ -138,7 +138,10 @@ final class ReleaseRecorder {
         try (MappedFrameStore store = MappedFrameStore.open(
                 directory, kernels, StoreOptions.DEFAULT.withSegmentSlots(SEGMENT_SLOTS), StoreListener.NONE)) {
             final SnapshotWriter snapshots = new SnapshotWriter(store, kernels, Suite.DEFAULT.digestAlgorithm());
-            snapshots.create("monday", new FileTreeImporter(store, bytes -> {}).put(source).root(), TIME);
+            snapshots.create(
+                    "monday",
+                    new FileTreeImporter(store, bytes -> {}).put(source).root(),
+                    TIME);
             final TreeWriter maps = new TreeWriter(store, TreeSalt.OPEN);
             snapshots.create("map", maps.apply(maps.empty(), mapEntries()), TIME);
         }
@@ -186,8 +189,8 @@ final class ReleaseRecorder {
             throws Exception {
         try (EmbeddedDriver driver = EmbeddedDriver.launch()) {
             final Aeron aeron = driver.aeron();
-            final SessionContext context =
-                    new SessionContext(aeron, Kernels.select(), SystemNanoClock.INSTANCE, new Random(SEED), null, false);
+            final SessionContext context = new SessionContext(
+                    aeron, Kernels.select(), SystemNanoClock.INSTANCE, new Random(SEED), null, false);
             final Tap requests = new Tap(aeron, CONTROL_STREAM_ID);
             final Tap frames = new Tap(aeron, FRAMES_STREAM_ID);
             final Tap replies = new Tap(aeron, (int) new Random(SEED).nextLong()); // the sender chooses the same

@@ -22,7 +22,7 @@ final class TryCommandTest {
 
     @Test
     void shouldBreakANetworkAsTold() throws Exception {
-        final CommandRun run = CommandRun.withInput("""
+        final CommandRun run = Forked.withInput("""
                 tell hello
                 kill 3
                 kill 3
@@ -71,7 +71,7 @@ final class TryCommandTest {
 
     @Test
     void shouldBreakALedgerAsTold() throws Exception {
-        final CommandRun run = CommandRun.withInput("""
+        final CommandRun run = Forked.withInput("""
                 put colour green
                 kill 1
                 get colour --proof
@@ -123,7 +123,7 @@ final class TryCommandTest {
 
     @Test
     void shouldWriteDuringACutAsTold() throws Exception {
-        final CommandRun run = CommandRun.withInput("""
+        final CommandRun run = Forked.withInput("""
                 put colour green
                 cut 1 2 | 3 4 5
                 put --provisional colour red --at 1
@@ -164,7 +164,7 @@ final class TryCommandTest {
 
     @Test
     void shouldProveALieAsTold() throws Exception {
-        final CommandRun run = CommandRun.withInput("""
+        final CommandRun run = Forked.withInput("""
                 put colour green
                 lie 2
                 lie 3
@@ -208,7 +208,7 @@ final class TryCommandTest {
         final byte[] contents = new byte[1_000_000];
         new Random(12_288).nextBytes(contents);
         Files.write(file, contents);
-        final CommandRun run = CommandRun.withInput(
+        final CommandRun run = Forked.withInput(
                 """
                 put FOLDER/file
                 put FOLDER/file
@@ -264,8 +264,17 @@ final class TryCommandTest {
     /** {@code .ci/run} does the same with a ledger, and for longer. */
     @Test
     void shouldSurviveFaults() throws Exception {
-        final CommandRun run = CommandRun.of(
-                "try", "nodes", "--nodes", "4", "--port", "0", "--seconds", String.valueOf(SECONDS), "--json");
+        final CommandRun run = Forked.withInput(
+                new byte[0],
+                "try",
+                "nodes",
+                "--nodes",
+                "4",
+                "--port",
+                "0",
+                "--seconds",
+                String.valueOf(SECONDS),
+                "--json");
         assertEquals(0, run.exitCode(), run::toString);
         final Map<String, Object> result = JSON.std.mapFrom(run.out());
         assertEquals(true, result.get("ok"), run::toString);

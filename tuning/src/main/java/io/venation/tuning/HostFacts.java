@@ -2,34 +2,35 @@ package io.venation.tuning;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Describes the host. A value is empty if the operating system does not provide it.
  *
  * @param os                   name, version and architecture of the operating system.
  * @param jdk                  vendor and version.
+ * @param cpu                  model of the processor, or its architecture.
  * @param cores                number of processors that this process may use, ≥ 1.
  * @param memoryBytes          total memory of the host, or of the container if it has a limit.
  * @param sharedMemory         file system {@code /dev/shm}, in which media drivers keep their term buffers.
  * @param transparentHugePages {@code always}, {@code madvise} or {@code never}.
+ * @param governor             chooses the frequency of the first processor, for example {@code performance}.
  */
 public record HostFacts(
         String os,
         String jdk,
+        String cpu,
         int cores,
         long memoryBytes,
         Optional<SharedMemory> sharedMemory,
-        Optional<String> transparentHugePages) {
-    private static final Pattern SELECTED = Pattern.compile("\\[(\\w+)]");
+        Optional<String> transparentHugePages,
+        Optional<String> governor) {
+    static final String HUGE_PAGES = "/sys/kernel/mm/transparent_hugepage/enabled";
+    static final String GOVERNOR = "/sys/devices/system/cpu/cpu0/cpufreq/scaling_governor";
 
     /**
      * Describes a file system in memory.
@@ -37,7 +38,10 @@ public record HostFacts(
      * @param totalBytes its size.
      * @param freeBytes  space that this user can still fill.
      */
-    public record SharedMemory(long totalBytes, long freeBytes) {}
+    public record SharedMemory(long totalBytes, long freeBytes) {
+        /** A media driver uses the file system only if so much is free. */
+        public static final long WANTED_BYTES = 256L << 20;
+    }
 
     /**
      * Reads the current facts of this host.
@@ -45,10 +49,10 @@ public record HostFacts(
      * @return the facts.
      */
     public static HostFacts probe() {
-        return probe(Path.of("/"));
+        return probe(SystemFiles.HOST);
     }
 
-    static HostFacts probe(final Path root) {
+    static HostFacts probe(final SystemFiles files) {
         return new HostFacts(
                 String.join(
                         " ",
@@ -56,26 +60,12 @@ public record HostFacts(
                         System.getProperty("os.version"),
                         System.getProperty("os.arch")),
                 System.getProperty("java.vendor") + " " + Runtime.version(),
+                files.find("/proc/cpuinfo", "^model name\\s*: (.+)").orElse(System.getProperty("os.arch")),
                 Runtime.getRuntime().availableProcessors(),
                 ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize(),
-                sharedMemory(root.resolve("dev/shm")),
-                text(root.resolve("sys/kernel/mm/transparent_hugepage/enabled"))
-                        .map(SELECTED::matcher)
-                        .filter(Matcher::find)
-                        .map(selected -> selected.group(1)));
-    }
-
-    /**
-     * Reads the file with a single read call. A file in /proc/sys returns its content only to the first read, and
-     * {@code Files.readString} first reads a single byte.
-     */
-    private static Optional<String> text(final Path file) {
-        final byte[] bytes = new byte[256];
-        try (InputStream in = Files.newInputStream(file)) {
-            return Optional.of(new String(bytes, 0, Math.max(0, in.read(bytes)), StandardCharsets.US_ASCII).strip());
-        } catch (final IOException e) {
-            return Optional.empty();
-        }
+                sharedMemory(files.resolve("/dev/shm")),
+                files.find(HUGE_PAGES, "\\[(\\w+)]"),
+                files.text(GOVERNOR));
     }
 
     private static Optional<SharedMemory> sharedMemory(final Path directory) {
@@ -85,5 +75,14 @@ public record HostFacts(
         } catch (final IOException e) {
             return Optional.empty();
         }
+    }
+
+    /** Formats a number of bytes in the largest binary unit in which it is at least 1. */
+    public static String size(final long bytes) {
+        final String units = "KMGTPE";
+        final int unit = bytes < 1024 ? 0 : (63 - Long.numberOfLeadingZeros(bytes)) / 10;
+        return unit == 0
+                ? bytes + " B"
+                : Math.round(10.0 * bytes / (1L << 10 * unit)) / 10.0 + " " + units.charAt(unit - 1) + "iB";
     }
 }

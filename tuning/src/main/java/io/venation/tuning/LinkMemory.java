@@ -7,8 +7,6 @@ package io.venation.tuning;
  * repairs, and the repairs of lost repairs. Otherwise a lost repair stops the stream.
  */
 public final class LinkMemory {
-    private static final int TERM_MINIMUM = 512 * 1024;
-    private static final int TERM_LIMIT = 1024 * 1024 * 1024;
     private static final int ROUND_TRIPS = 3;
     private static final int TERMS = 3;
 
@@ -33,8 +31,8 @@ public final class LinkMemory {
      * @return bytes, a power of two from 512 KiB to 1 GiB. The longest term may still be too short, see {@link #rate}.
      */
     public static int termLength(final long bytesPerSecond, final long roundTripNs) {
-        int length = TERM_MINIMUM;
-        while (length < TERM_LIMIT && length / 2 < transitBytes(bytesPerSecond, roundTripNs)) {
+        int length = ChannelLimits.TERM_MINIMUM;
+        while (length < ChannelLimits.TERM_LIMIT && length / 2 < transitBytes(bytesPerSecond, roundTripNs)) {
             length *= 2;
         }
         return length;

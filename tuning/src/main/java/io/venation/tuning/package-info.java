@@ -1,5 +1,2 @@
-/**
- * Reports facts about the host, such as memory, cores and socket buffers, and calculates settings. Does not depend on other
- * modules.
- */
+/** Reports and checks facts about the host, calculates settings, and reads profiles. Does not depend on other modules. */
 package io.venation.tuning;

@@ -19,7 +19,7 @@ class HostFactsTest {
         write("sys/kernel/mm/transparent_hugepage/enabled", "always [madvise] never\n");
         Files.createDirectories(root.resolve("dev/shm"));
 
-        final HostFacts facts = HostFacts.probe(root);
+        final HostFacts facts = HostFacts.probe(new SystemFiles(root));
 
         assertEquals(Optional.of("madvise"), facts.transparentHugePages());
         final HostFacts.SharedMemory sharedMemory = facts.sharedMemory().orElseThrow();
@@ -29,7 +29,7 @@ class HostFactsTest {
 
     @Test
     void shouldLeaveOutWhatTheSystemDoesNotTell() {
-        final HostFacts facts = HostFacts.probe(root);
+        final HostFacts facts = HostFacts.probe(new SystemFiles(root));
 
         assertEquals(Optional.empty(), facts.sharedMemory());
         assertEquals(Optional.empty(), facts.transparentHugePages());
@@ -39,7 +39,7 @@ class HostFactsTest {
     void shouldLeaveOutWhatItCannotRead() throws IOException {
         write("sys/kernel/mm/transparent_hugepage/enabled", "always madvise never\n");
 
-        final HostFacts facts = HostFacts.probe(root);
+        final HostFacts facts = HostFacts.probe(new SystemFiles(root));
 
         assertEquals(Optional.empty(), facts.transparentHugePages());
     }

@@ -1,0 +1,59 @@
+package io.venation.link;
+
+import io.venation.journal.JournalControl;
+import io.venation.journal.JournalDirectory;
+import io.venation.journal.PeerStatus;
+import io.venation.journal.SteadyClock;
+import io.venation.metrics.Metric;
+import io.venation.metrics.Metrics;
+import io.venation.metrics.Samples;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+
+/**
+ * Reads the metrics of a link from its journal. The Aeron counters of a sink end with its connection, but the journal also
+ * knows how far an unreachable sink is behind.
+ *
+ * @param directory of the journal. While it has none, there are no values.
+ */
+public record LinkMetrics(Path directory) implements Metrics.Source {
+    @Override
+    public void addTo(final Samples samples) throws IOException {
+        if (!JournalDirectory.hasJournal(directory)) {
+            return;
+        }
+        try (JournalControl control = JournalControl.open(directory)) {
+            samples.add(Metric.LINK_DURABLE_FRAMES_TOTAL, control.durable());
+            samples.add(Metric.LINK_WRITTEN_FRAMES_TOTAL, control.written());
+            for (final PeerStatus peer : control.peers()) {
+                final Map<String, String> labels = Map.of(Samples.PEER, peer.name());
+                final long durable = peer.durable();
+                final boolean isConnected = peer.isStreaming();
+                samples.add(Metric.LINK_CONNECTED, labels, isConnected ? 1 : 0);
+                samples.add(Metric.LINK_LAG_FRAMES, labels, Math.max(0, control.written() - durable));
+                samples.add(
+                        Metric.LINK_LAG_SECONDS,
+                        labels,
+                        control.ageMs(directory, durable, SteadyClock.INSTANCE.time()) / 1e3);
+                if (isConnected) {
+                    addKnown(samples, Metric.ROUND_TRIP_SECONDS, labels, peer.roundTripNs(), 1e9);
+                    addKnown(samples, Metric.LINK_LOSS_RATIO, labels, peer.lossPpm(), 1e6);
+                    addKnown(samples, Metric.LINK_RATE_BYTES_PER_SECOND, labels, peer.bytesPerSecond(), 1);
+                    addKnown(samples, Metric.LINK_CAPACITY_BYTES_PER_SECOND, labels, peer.lineBytesPerSecond(), 1);
+                }
+            }
+        }
+    }
+
+    private static void addKnown(
+            final Samples samples,
+            final Metric metric,
+            final Map<String, String> labels,
+            final long value,
+            final double perUnit) {
+        if (value != PeerStatus.UNKNOWN) {
+            samples.add(metric, labels, value / perUnit);
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.venation.metrics;
+
+import java.util.Locale;
+
+/** Defines each metric. A name that ends with {@code _total} belongs to a counter, which never falls while its process runs. */
+public enum Metric {
+    SENT_FRAMES_TOTAL("sent frames", "Frames that streams have sealed or passed on."),
+    SENT_BYTES_TOTAL("sent payload", "Payload of the sent frames."),
+    BACK_PRESSURE_TOTAL("back-pressure", "Attempts to send that had to wait for the line or the receiver."),
+    VERIFIED_FRAMES_TOTAL("verified frames", "Received frames that matched their receipts."),
+    VERIFIED_BYTES_TOTAL("verified payload", "Payload of the verified frames."),
+    UNVERIFIED_FRAMES_TOTAL("unverified frames", "Frames that an application has received without verification."),
+    REJECTED_FRAMES_TOTAL("rejected frames", "Received frames that failed a check, by reason."),
+    UDP_SENT_BYTES_TOTAL("sent by UDP", "Bytes that Aeron counts as sent."),
+    UDP_RECEIVED_BYTES_TOTAL("received by UDP", "Bytes that Aeron counts as received."),
+    REFUSED_DATAGRAMS_TOTAL("refused datagrams", "Datagrams that were forged, repeated or invalid for Aeron."),
+    DRIVER_ERRORS_TOTAL("errors of the driver", "Errors that the media driver has counted."),
+    TERM_BYTES("shared memory", "Memory of the media driver, mostly for the terms of streams."),
+    SESSIONS_TOTAL("ended sessions", "Transfers and readers of a store that have ended, by result."),
+
+    LINK_WRITTEN_FRAMES_TOTAL("written frames", "Sequence of the next frame of the link."),
+    LINK_DURABLE_FRAMES_TOTAL("durable frames", "Sequence of the first frame that is not durable at this site."),
+    LINK_CONNECTED("connected", "1 if the other site is connected, else 0."),
+    LINK_LAG_FRAMES("frames behind", "Frames of this site that are not durable at the other one."),
+    LINK_LAG_SECONDS("time behind", "Age of the oldest frame that is not durable at the other site."),
+    LINK_LOSS_RATIO("lost", "Share of the data that the line has lost since the connection began."),
+    LINK_RATE_BYTES_PER_SECOND("rate", "Rate of the last second, with all headers."),
+    LINK_CAPACITY_BYTES_PER_SECOND("capacity", "Rate that the line carries, as far as it is known."),
+    ROUND_TRIP_SECONDS("round trip", "Round trip to another site, or to a neighbour of a node."),
+
+    NODES("nodes", "Nodes of the network, by state."),
+    LYING_NODES("lying nodes", "Nodes that have provably lied to members of the ledger."),
+    STORE_FRAMES("stored frames", "Frames that this node stores for the network."),
+    STORE_COPIED_FRAMES_TOTAL("copied frames", "Frames that this node has copied from others."),
+    STORE_INCOMPLETE_FRAMES("frames with few copies", "Frames of the network that have too few copies."),
+    STORE_UNWRITABLE_SHARDS("unwritable shards", "Shards of which too few nodes run to store a frame."),
+
+    DISK_FREE_BYTES("free on the disk", "Space that the command can still use on the disk of its directory."),
+    DISK_SIZE_BYTES("size of the disk", "Size of the disk that has the directory of the command."),
+    CPU_SECONDS_TOTAL("processor time", "Processor time of the process."),
+    UPTIME_SECONDS("running for", "Time since the command began to serve.");
+
+    /** Tells what the values of a metric measure. */
+    public enum Unit {
+        /** A number of things. */
+        COUNT,
+        /** Bytes. */
+        BYTES,
+        /** Bytes per second. */
+        BYTES_PER_SECOND,
+        /** Seconds. */
+        SECONDS,
+        /** From 0 to 1. */
+        RATIO
+    }
+
+    private static final String COUNTER_ENDING = "_TOTAL";
+
+    private final String title;
+    private final String help;
+
+    Metric(final String title, final String help) {
+        this.title = title;
+        this.help = help;
+    }
+
+    /** Returns the name in all exports, for example {@code venation_sent_frames_total}. */
+    public String exportedName() {
+        return "venation_" + name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns a few words for a table or a chart. */
+    public String title() {
+        return title;
+    }
+
+    /** Returns one sentence. */
+    public String help() {
+        return help;
+    }
+
+    /** Returns true for a counter, and false for a gauge. */
+    public boolean isCounter() {
+        return name().endsWith(COUNTER_ENDING);
+    }
+
+    /** Returns the unit with which the name ends. */
+    public Unit unit() {
+        for (final Unit unit : Unit.values()) {
+            if (name().endsWith("_" + unit + (isCounter() ? COUNTER_ENDING : ""))) {
+                return unit;
+            }
+        }
+        return Unit.COUNT;
+    }
+}

@@ -1,0 +1,46 @@
+package io.venation.metrics;
+
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Contains the values of metrics at one moment. One thread. */
+public final class Samples {
+    /** Label: name of another site, or address of another node. */
+    public static final String PEER = "peer";
+
+    private final Map<Metric, Map<Map<String, String>, Double>> values = new EnumMap<>(Metric.class);
+
+    Samples() {}
+
+    /**
+     * Adds a value without labels.
+     *
+     * @param metric to which it belongs.
+     * @param value  in the unit of the metric.
+     */
+    public void add(final Metric metric, final double value) {
+        add(metric, Map.of(), value);
+    }
+
+    /**
+     * Adds a value. If the metric has one with the same labels, the result is their sum.
+     *
+     * @param metric to which it belongs.
+     * @param labels tell the values of the metric apart.
+     * @param value  in the unit of the metric.
+     */
+    public void add(final Metric metric, final Map<String, String> labels, final double value) {
+        values.computeIfAbsent(metric, ignored -> new LinkedHashMap<>()).merge(labels, value, Double::sum);
+    }
+
+    /**
+     * Returns all values.
+     *
+     * @return by metric and labels. A metric that no source has reported is missing.
+     */
+    public Map<Metric, Map<Map<String, String>, Double>> values() {
+        return Collections.unmodifiableMap(values);
+    }
+}
