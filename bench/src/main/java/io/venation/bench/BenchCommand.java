@@ -11,6 +11,8 @@ import picocli.CommandLine.Spec;
         name = "bench",
         description = "Run a benchmark on this machine.",
         subcommands = {
+            BenchAllCommand.class,
+            BenchCompareCommand.class,
             BenchKernelsCommand.class,
             BenchPlotCommand.class,
             BenchScalingCommand.class,

@@ -1,7 +1,6 @@
 package io.venation.bench;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.venation.aeron.ChannelProfile;
 import io.venation.aeron.LatticePlane;
 import io.venation.cli.CommandFailure;
 import io.venation.cli.Console;
@@ -80,7 +79,8 @@ public final class BenchGuardCommand implements VenationCommand {
         }
         if (update) {
             final Map<String, Object> medians = new LinkedHashMap<>();
-            ratios.forEach((name, values) -> medians.put(name, Math.round(100 * median(values)) / 100.0));
+            ratios.forEach((name, values) ->
+                    medians.put(name, Math.round(100 * Spread.of(values).median()) / 100.0));
             console.line(Json.of(Map.of(isa, medians)));
             return 0;
         }
@@ -116,11 +116,11 @@ public final class BenchGuardCommand implements VenationCommand {
                 calls.put(workload.label() + ' ' + mechanism, call(workload.label(), mechanism));
             }
         }
-        calls.values().forEach(call -> perSecond(call, WARM_UP_NS));
+        calls.values().forEach(call -> Stage.perSecond(call, WARM_UP_NS));
         for (int round = 0; round < ROUNDS; round++) {
             final Map<String, Double> speeds = new LinkedHashMap<>();
             for (int slice = 0; slice < SLICES; slice++) {
-                calls.forEach((name, call) -> speeds.merge(name, perSecond(call, SLICE_NS), Math::max));
+                calls.forEach((name, call) -> speeds.merge(name, Stage.perSecond(call, SLICE_NS), Math::max));
             }
             for (final String mechanism : List.of("native", "vector")) {
                 for (final String algorithm : List.of("blake3", "sha3", "r96")) {
@@ -152,18 +152,6 @@ public final class BenchGuardCommand implements VenationCommand {
         return benchmark::batch;
     }
 
-    private static double perSecond(final Runnable call, final long durationNs) {
-        final long startNs = System.nanoTime();
-        long calls = 0;
-        long elapsedNs;
-        do {
-            call.run();
-            calls++;
-            elapsedNs = System.nanoTime() - startNs;
-        } while (elapsedNs < durationNs);
-        return calls * 1e9 / elapsedNs;
-    }
-
     private void transports(final Map<String, double[]> ratios)
             throws IOException, InterruptedException, ExecutionException {
         throughput(
@@ -172,19 +160,13 @@ public final class BenchGuardCommand implements VenationCommand {
                 new Throughput().add("raw", () -> new RingWay(false)).add("sealed", () -> new RingWay(true)));
         Interruption.defer();
         try (LatticePlane plane = LatticePlane.launch()) {
-            final int[] streamId = {12_288};
+            final AeronWays aeron = new AeronWays(plane);
             throughput(
                     ratios,
                     "ipc",
                     new Throughput()
-                            .add(
-                                    "raw",
-                                    () -> new RawAeronWay(
-                                            plane.aeron(),
-                                            ChannelProfile.publicationChannel("aeron:ipc", plane.context()),
-                                            ChannelProfile.subscriptionChannel("aeron:ipc", plane.context()),
-                                            streamId[0]++))
-                            .add("sealed", () -> new SealedAeronWay(plane, "aeron:ipc", streamId[0]++)));
+                            .add("raw", () -> aeron.raw(AeronWays.IPC))
+                            .add("sealed", () -> aeron.sealed(AeronWays.IPC)));
             final PingPong pingPong = new PingPong("aeron:ipc", "aeron:ipc", 10_000);
             for (int round = 0; round < ROUNDS; round++) {
                 final Histogram raw = pingPong.measure(plane, PingPong.Variant.RAW, TimeUnit.SECONDS.toNanos(2));
@@ -264,12 +246,6 @@ public final class BenchGuardCommand implements VenationCommand {
                     + String.join(", ", failures));
         }
         return 0;
-    }
-
-    private static double median(final double[] values) {
-        final double[] sorted = values.clone();
-        Arrays.sort(sorted);
-        return sorted[sorted.length / 2];
     }
 
     private void line(final String format, final Object... arguments) {

@@ -1,6 +1,5 @@
 package io.venation.bench;
 
-import io.venation.aeron.LatticePlane;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
@@ -22,12 +21,16 @@ public final class BenchIpcCommand extends AeronThroughputCommand {
 
     @Override
     void measure() throws IOException, InterruptedException, ExecutionException {
-        measure("ipc", "aeron:ipc");
+        measure("ipc", AeronWays.IPC);
     }
 
     @Override
-    void addOthers(final Throughput throughput, final LatticePlane plane) {
-        throughput.add(
-                PEER + "chronicle-queue", () -> new ChronicleQueueWay(Path.of(System.getProperty("java.io.tmpdir"))));
+    Throughput ways(final AeronWays aeron) {
+        return new Throughput()
+                .add(RAW, () -> aeron.raw(AeronWays.IPC))
+                .add(SEALED, () -> aeron.sealed(AeronWays.IPC))
+                .add(
+                        PEER + "chronicle-queue",
+                        () -> new ChronicleQueueWay(Path.of(System.getProperty("java.io.tmpdir"))));
     }
 }

@@ -116,9 +116,7 @@ public final class BenchLatencyCommand implements VenationCommand {
     private PingPong pingPong(final String transport) {
         return switch (transport) {
             case "ipc" -> new PingPong("aeron:ipc", "aeron:ipc", framesPerSecond);
-            case "udp" ->
-                new PingPong(
-                        "aeron:udp?endpoint=localhost:24768", "aeron:udp?endpoint=localhost:24769", framesPerSecond);
+            case "udp" -> new PingPong(AeronWays.loopback(), AeronWays.loopback(), framesPerSecond);
             default ->
                 throw new ParameterException(spec.commandLine(), "--transport=" + transport + ": must be ipc or udp");
         };

@@ -101,7 +101,8 @@ public final class BenchLinkCommand implements VenationCommand {
             paramLabel = "TIME",
             defaultValue = "10s",
             converter = LineUnit.Time.class,
-            description = "Each period of this length contains one outage, at a random time (default ${DEFAULT-VALUE}).")
+            description =
+                    "Each period of this length contains one outage, at a random time (default ${DEFAULT-VALUE}).")
     private long outagePeriodNs;
 
     @Option(
@@ -177,7 +178,8 @@ public final class BenchLinkCommand implements VenationCommand {
         if (outageNs >= outagePeriodNs) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--outage=" + outageNs / 1e9 + "s: must be shorter than --outage-every=" + outagePeriodNs / 1e9 + "s");
+                    "--outage=" + outageNs / 1e9 + "s: must be shorter than --outage-every=" + outagePeriodNs / 1e9
+                            + "s");
         }
         final String cause = EmulatedLine.unavailabilityCause();
         if (cause != null) {

@@ -146,15 +146,15 @@ public final class BenchNetworkCommand implements VenationCommand {
             StoreCheck.that(Files.mismatch(file, target) == -1, "the file differs");
             Files.delete(target);
         }
-        final double synced = median(seconds.get("snapshot sync"));
+        final double synced = Spread.of(seconds.get("snapshot sync")).median();
         seconds.forEach((what, times) -> row(
                 what,
                 "seconds",
-                median(times),
+                Spread.of(times).median(),
                 "%.2f s, %.0f MB/s, %.2f x sync",
-                median(times),
-                mebibytes * 1.048576 / median(times),
-                median(times) / synced));
+                Spread.of(times).median(),
+                mebibytes * 1.048576 / Spread.of(times).median(),
+                Spread.of(times).median() / synced));
     }
 
     private static void add(
@@ -239,18 +239,24 @@ public final class BenchNetworkCommand implements VenationCommand {
                 }
             }
         }
-        final double fetchMs = median(fetches);
-        final double forceMs = median(forces);
+        final double fetchMs = Spread.of(fetches).median();
+        final double forceMs = Spread.of(forces).median();
         row("StoreClient fetches a frame", "ms", fetchMs, "%.2f ms", fetchMs);
         row("fsync", "ms", forceMs, "%.2f ms", forceMs);
-        row("get a frame", "ms", median(gets), "%.2f ms, %.2f x fetch", median(gets), median(gets) / fetchMs);
+        row(
+                "get a frame",
+                "ms",
+                Spread.of(gets).median(),
+                "%.2f ms, %.2f x fetch",
+                Spread.of(gets).median(),
+                Spread.of(gets).median() / fetchMs);
         row(
                 "put a frame",
                 "ms",
-                median(puts),
+                Spread.of(puts).median(),
                 "%.2f ms, %.2f x (3 fetches + 2 fsyncs)",
-                median(puts),
-                median(puts) / (3 * fetchMs + 2 * forceMs));
+                Spread.of(puts).median(),
+                Spread.of(puts).median() / (3 * fetchMs + 2 * forceMs));
     }
 
     private interface Work {
@@ -300,12 +306,6 @@ public final class BenchNetworkCommand implements VenationCommand {
     }
 
     // ---- report
-
-    private static double median(final double... values) {
-        final double[] sorted = values.clone();
-        Arrays.sort(sorted);
-        return sorted[sorted.length / 2];
-    }
 
     private void row(
             final String what, final String unit, final double value, final String text, final Object... arguments) {

@@ -119,7 +119,8 @@ public final class BenchReplicateCommand implements VenationCommand {
     }
 
     private void report(final Console console, final double[] copySeconds, final double[] replicateSeconds) {
-        final double ratio = median(replicateSeconds) / median(copySeconds);
+        final double ratio =
+                Spread.of(replicateSeconds).median() / Spread.of(copySeconds).median();
         final double bytes = mebibytes * 1048576.0;
         if (json) {
             console.line(Json.of(
@@ -129,8 +130,8 @@ public final class BenchReplicateCommand implements VenationCommand {
                     Locale.ROOT,
                     "median of %d: cp + sync %.3f s, replicate %.3f s, ratio %.3f",
                     rounds,
-                    median(copySeconds),
-                    median(replicateSeconds),
+                    Spread.of(copySeconds).median(),
+                    Spread.of(replicateSeconds).median(),
                     ratio));
         }
     }
@@ -139,17 +140,10 @@ public final class BenchReplicateCommand implements VenationCommand {
         final Map<String, Object> row = new LinkedHashMap<>();
         row.put("what", "replicate");
         row.put("variant", variant);
-        row.put("seconds", median(seconds));
+        row.put("seconds", Spread.of(seconds).median());
         row.put("seconds_min", Arrays.stream(seconds).min().orElseThrow());
         row.put("seconds_max", Arrays.stream(seconds).max().orElseThrow());
-        row.put("gb_per_s", bytes / median(seconds) / 1e9);
+        row.put("gb_per_s", bytes / Spread.of(seconds).median() / 1e9);
         return row;
-    }
-
-    private static double median(final double[] values) {
-        final double[] sorted = values.clone();
-        Arrays.sort(sorted);
-        final int middle = sorted.length / 2;
-        return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 }

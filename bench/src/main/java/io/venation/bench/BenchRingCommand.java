@@ -18,13 +18,14 @@ public final class BenchRingCommand extends ThroughputCommand {
 
     @Override
     void measure() throws InterruptedException, ExecutionException {
-        measure(
-                "ring",
-                "up to 1 MiB",
-                new Throughput()
-                        .add(RAW, () -> new RingWay(false))
-                        .add(SEALED, () -> new RingWay(true))
-                        .add(PEER + "one-to-one", OneToOneRingWay::new)
-                        .add(PEER + "disruptor", DisruptorWay::new));
+        measure("ring", "up to 1 MiB", ways());
+    }
+
+    static Throughput ways() {
+        return new Throughput()
+                .add(RAW, () -> new RingWay(false))
+                .add(SEALED, () -> new RingWay(true))
+                .add(PEER + "one-to-one", OneToOneRingWay::new)
+                .add(PEER + "disruptor", DisruptorWay::new);
     }
 }

@@ -1,6 +1,7 @@
 package io.venation.bench;
 
 import io.venation.cli.Console;
+import io.venation.cli.Interruption;
 import io.venation.cli.Json;
 import io.venation.cli.VenationCommand;
 import io.venation.hashing.FrameKernels;
@@ -66,6 +67,14 @@ public final class BenchScalingCommand implements VenationCommand {
         for (final int count : threads) {
             require(count >= 1 && count <= 1_024, "--threads=" + count + ": must be in 1..1024");
         }
+        report(Console.of(spec), measure(threads, rounds, WARM_UP_NS, ROUND_NS), Machine.kernels());
+        return 0;
+    }
+
+    /** Returns the GB/s of each round, by the number of threads. One thread is always measured, and comes first. */
+    static Map<Integer, double[]> measure(
+            final List<Integer> threads, final int rounds, final long warmUpNs, final long roundNs)
+            throws InterruptedException, ExecutionException {
         final TreeSet<Integer> counts = new TreeSet<>(threads);
         counts.add(1);
         final List<Sealing> sealings = new ArrayList<>();
@@ -74,19 +83,19 @@ public final class BenchScalingCommand implements VenationCommand {
         }
         final Map<Integer, double[]> gbPerS = new LinkedHashMap<>();
         try (ExecutorService pool = Executors.newFixedThreadPool(counts.last())) {
-            seal(pool, sealings, WARM_UP_NS);
+            seal(pool, sealings, warmUpNs);
             for (int round = 0; round < rounds; round++) {
                 for (final int count : counts) {
+                    Interruption.require();
                     gbPerS.computeIfAbsent(count, n -> new double[rounds])[round] =
-                            seal(pool, sealings.subList(0, count), ROUND_NS);
+                            seal(pool, sealings.subList(0, count), roundNs);
                 }
             }
         }
-        report(Console.of(spec), gbPerS, sealings.getFirst().kernels());
-        return 0;
+        return gbPerS;
     }
 
-    private static List<Integer> powersOfTwo() {
+    static List<Integer> powersOfTwo() {
         final int cores = Runtime.getRuntime().availableProcessors();
         final TreeSet<Integer> counts = new TreeSet<>(List.of(cores));
         for (int count = 1; count < cores; count *= 2) {
@@ -138,10 +147,6 @@ public final class BenchScalingCommand implements VenationCommand {
 
         Sealing() {
             Arrays.fill(payloadLengths, FrameKernels.FRAME_LENGTH);
-        }
-
-        String kernels() {
-            return kernels.mechanism().name().toLowerCase(Locale.ROOT) + ' ' + kernels.isa();
         }
 
         /** Seals all frames and returns the number of bytes. */

@@ -72,7 +72,8 @@ record LineSettings(
                 + (burst > 1 ? " in bursts of " + burst : "")
                 + (reordered > 0 ? String.format(Locale.ROOT, ", reordered %.3g %%", reordered * 100) : "")
                 + (outageNs > 0
-                        ? String.format(Locale.ROOT, ", outage of %.3g s every %.3g s", outageNs / 1e9, outagePeriodNs / 1e9)
+                        ? String.format(
+                                Locale.ROOT, ", outage of %.3g s every %.3g s", outageNs / 1e9, outagePeriodNs / 1e9)
                         : "");
     }
 }

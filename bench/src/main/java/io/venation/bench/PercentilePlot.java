@@ -76,7 +76,7 @@ final class PercentilePlot {
             final double y = TOP + PLOT_HEIGHT * (1 - decade / decades);
             line(LEFT, y, LEFT + PLOT_WIDTH, y);
             final double micros = Math.pow(10, minimumDecade + decade) / TimeUnit.MICROSECONDS.toNanos(1);
-            text(LEFT - 6, y + 4, "end", "#000000", String.format(Locale.ROOT, "%,.4g", micros));
+            text(LEFT - 6, y + 4, "end", "#000000", String.format(Locale.ROOT, micros < 1 ? "%.3f" : "%,.0f", micros));
         }
         int series = 0;
         for (final Map.Entry<String, Histogram> entry : histograms.entrySet()) {

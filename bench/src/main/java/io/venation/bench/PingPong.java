@@ -48,7 +48,7 @@ final class PingPong {
         try (LoneFrames near = end(plane, variant, pingChannel, pingStreamId, pongChannel, pongStreamId);
                 LoneFrames far = end(plane, variant, pongChannel, pongStreamId, pingChannel, pingStreamId);
                 ExecutorService pool = Executors.newSingleThreadExecutor()) {
-            final long count = 2 * durationNs / intervalNs;
+            final long count = Math.max(2, 2 * durationNs / intervalNs);
             final Future<?> echo = pool.submit(() -> echo(far, count));
             try {
                 final Histogram histogram = ping(near, count, echo);

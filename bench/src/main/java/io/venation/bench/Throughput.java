@@ -16,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -26,15 +27,17 @@ import org.agrona.concurrent.IdleStrategy;
 final class Throughput {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final long START_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** Enough to take the frames that an open transport has kept from its last round. */
+    private static final long RESUME_NS = TimeUnit.MILLISECONDS.toNanos(40);
+
+    private static final int WARM_UP_WINDOWS = 10;
 
     private final Map<String, Supplier<FrameWay>> ways = new LinkedHashMap<>();
 
     /** Results of one transport, in the order of the rounds. */
     record Figure(String variant, double[] gbPerS, double bytesAllocatedPerFrame) {
         double median() {
-            final double[] sorted = gbPerS.clone();
-            Arrays.sort(sorted);
-            return sorted[sorted.length / 2];
+            return Spread.of(gbPerS).median();
         }
 
         double min() {
@@ -52,26 +55,59 @@ final class Throughput {
         return this;
     }
 
-    /** Measures each transport once per round, after one round to warm up. */
+    Map<String, Supplier<FrameWay>> ways() {
+        return ways;
+    }
+
+    /** Measures each transport once per round, after one round to warm up. Each round opens it anew. */
     List<Figure> measure(final int rounds, final long durationNs) throws InterruptedException, ExecutionException {
-        final Map<String, double[]> gbPerS = new LinkedHashMap<>();
-        final Map<String, Double> allocated = new LinkedHashMap<>();
-        try (ExecutorService pool = Executors.newFixedThreadPool(2)) {
+        final Map<String, List<Window>> windows = new LinkedHashMap<>();
+        try (Threads threads = new Threads()) {
             for (int round = -1; round < rounds; round++) {
                 for (final Map.Entry<String, Supplier<FrameWay>> way : ways.entrySet()) {
-                    Interruption.require();
                     try (FrameWay frames = way.getValue().get()) {
-                        final Window window = run(pool, frames, durationNs);
-                        if (round >= 0) {
-                            gbPerS.computeIfAbsent(way.getKey(), name -> new double[rounds])[round] = window.gbPerS();
-                            allocated.merge(way.getKey(), window.bytesAllocatedPerFrame(), Math::min);
-                        }
+                        record(windows, way.getKey(), round, threads.run(frames, START_NS, durationNs));
                     }
                 }
             }
         }
+        return figures(windows);
+    }
+
+    /**
+     * Does the same, but keeps all transports open. A round is then much shorter, so the speed of the machine changes less
+     * during it.
+     */
+    List<Figure> measureOpen(final int rounds, final long durationNs) throws InterruptedException, ExecutionException {
+        final Map<String, List<Window>> windows = new LinkedHashMap<>();
+        final Map<String, FrameWay> open = new LinkedHashMap<>();
+        try (Threads threads = new Threads()) {
+            ways.forEach((variant, way) -> open.put(variant, way.get()));
+            for (int round = -1; round < rounds; round++) {
+                for (final Map.Entry<String, FrameWay> way : open.entrySet()) {
+                    final long startNs = round < 0 ? WARM_UP_WINDOWS * durationNs : RESUME_NS;
+                    record(windows, way.getKey(), round, threads.run(way.getValue(), startNs, durationNs));
+                }
+            }
+        } finally {
+            CloseHelper.closeAll(open.values());
+        }
+        return figures(windows);
+    }
+
+    private static void record(
+            final Map<String, List<Window>> windows, final String variant, final int round, final Window window) {
+        if (round >= 0) {
+            windows.computeIfAbsent(variant, _ -> new ArrayList<>()).add(window);
+        }
+    }
+
+    private static List<Figure> figures(final Map<String, List<Window>> windows) {
         final List<Figure> figures = new ArrayList<>();
-        gbPerS.forEach((variant, values) -> figures.add(new Figure(variant, values, allocated.get(variant))));
+        windows.forEach((variant, all) -> figures.add(new Figure(
+                variant,
+                all.stream().mapToDouble(Window::gbPerS).toArray(),
+                all.stream().mapToDouble(Window::bytesAllocatedPerFrame).min().orElseThrow())));
         return figures;
     }
 
@@ -85,17 +121,32 @@ final class Throughput {
         }
     }
 
-    private static Window run(final ExecutorService pool, final FrameWay frames, final long durationNs)
-            throws InterruptedException, ExecutionException {
-        final long startNs = System.nanoTime() + START_NS;
-        final Future<Window> sender = pool.submit(() -> window(frames::send, startNs, durationNs));
-        final Future<Window> receiver = pool.submit(() -> window(frames::receive, startNs, durationNs));
-        while (!sender.isDone() || !receiver.isDone()) {
-            Thread.sleep(1); // keep both threads until both have finished, because they share the transport
+    /** Owns the sending and the receiving thread. Closing it waits for both, because they share the transports. */
+    private static final class Threads implements AutoCloseable {
+        private final ExecutorService sender = Executors.newSingleThreadExecutor();
+        private final ExecutorService receiver = Executors.newSingleThreadExecutor();
+
+        Window run(final FrameWay frames, final long uncountedNs, final long durationNs)
+                throws InterruptedException, ExecutionException {
+            Interruption.require();
+            final long startNs = System.nanoTime() + uncountedNs;
+            final Future<Window> sending = sender.submit(() -> window(frames::send, startNs, durationNs));
+            final Window received;
+            try {
+                received = receiver.submit(() -> window(frames::receive, startNs, durationNs))
+                        .get();
+            } finally {
+                sending.get(); // also after a failure, because the caller closes the transport
+            }
+            return new Window(
+                    received.frames, received.elapsedNs, sending.get().allocatedBytes + received.allocatedBytes);
         }
-        final Window sent = sender.get();
-        final Window received = receiver.get();
-        return new Window(received.frames, received.elapsedNs, sent.allocatedBytes + received.allocatedBytes);
+
+        @Override
+        public void close() {
+            sender.close();
+            receiver.close();
+        }
     }
 
     /** Starts to send or receive at once, but counts only from the start time on. */

@@ -1,0 +1,134 @@
+package io.venation.bench;
+
+import io.venation.cli.Console;
+import io.venation.cli.Json;
+import io.venation.cli.VenationCommand;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Compares two runs of {@code bench all}: {@code venation bench compare}. */
+@Command(
+        name = "compare",
+        description = "Tell which differences between two runs of `venation bench all` exceed the noise.",
+        footer = {
+            "",
+            "The command compares the ratio of each figure, or its value if it is only a baseline. A difference exceeds the"
+                    + " noise if the two intervals do not overlap.",
+            "",
+            "Example:",
+            "  venation bench compare before after"
+        })
+public final class BenchCompareCommand implements VenationCommand {
+    private static final String FORMAT = "%-52s %-26s %-26s %8s  %s";
+
+    @Spec
+    private CommandSpec spec;
+
+    @Parameters(
+            index = "0",
+            paramLabel = "A",
+            description = "Directory of the earlier run, or its " + Results.FILE + ".")
+    private Path first;
+
+    @Parameters(index = "1", paramLabel = "B", description = "The same for the later run.")
+    private Path second;
+
+    @Option(names = "--json", description = "Print a JSON array instead of a table.")
+    private boolean json;
+
+    /**
+     * Contains one figure of both runs.
+     *
+     * @param isReliable whether both runs have enough JVMs for an interval.
+     */
+    record Difference(Series series, Spread before, Spread after, boolean isReliable) {
+        String name() {
+            return series.name()
+                    + (series.baseline() == null
+                            ? ", " + series.topic().unit
+                            : " / " + series.baseline().name());
+        }
+
+        double change() {
+            return after.median() / before.median() - 1;
+        }
+
+        boolean exceedsNoise() {
+            return isReliable && !before.overlaps(after);
+        }
+    }
+
+    /** Called by picocli. */
+    public BenchCompareCommand() {}
+
+    @Override
+    public Integer call() throws IOException {
+        final Console console = Console.of(spec);
+        final Results before = Results.read(first);
+        final Results after = Results.read(second);
+        before.machine().forEach((name, value) -> {
+            if (!Objects.equals(value, after.machine().get(name))) {
+                console.error(name + " differs: " + value + " in A, "
+                        + after.machine().get(name) + " in B");
+            }
+        });
+        final List<Difference> differences = differences(before, after);
+        if (differences.stream().anyMatch(difference -> !difference.isReliable())) {
+            console.error("the noise is unknown, because a run has fewer than " + Spread.COUNT_MINIMUM + " JVMs");
+        }
+        if (json) {
+            console.line(Json.of(
+                    differences.stream().map(BenchCompareCommand::fields).toList()));
+            return 0;
+        }
+        console.line(FORMAT.formatted("", "A", "B", "change", ""));
+        for (final Difference difference : differences) {
+            console.line(FORMAT.formatted(
+                    difference.name(),
+                    difference.before(),
+                    difference.after(),
+                    String.format(Locale.ROOT, "%+.1f %%", 100 * difference.change()),
+                    difference.exceedsNoise() ? "exceeds the noise" : ""));
+        }
+        console.line(differences.stream().filter(Difference::exceedsNoise).count() + " of " + differences.size()
+                + " differences exceed the noise.");
+        return 0;
+    }
+
+    /** Returns the figures that both runs have. */
+    static List<Difference> differences(final Results before, final Results after) {
+        final List<Difference> differences = new ArrayList<>();
+        for (final Series a : before.series()) {
+            final Series b = Results.find(after.series(), a.topic(), a.name());
+            if (b != null && (a.baseline() == null) == (b.baseline() == null)) {
+                differences.add(new Difference(
+                        a,
+                        a.baseline() == null ? a.value() : a.ratio(),
+                        b.baseline() == null ? b.value() : b.ratio(),
+                        Math.min(a.jvmCount(), b.jvmCount()) >= Spread.COUNT_MINIMUM));
+            }
+        }
+        return differences;
+    }
+
+    private static Map<String, Object> fields(final Difference difference) {
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("name", difference.name());
+        fields.put("a", Results.json(difference.before()));
+        fields.put("b", Results.json(difference.after()));
+        fields.put("change", Results.finite(difference.change()));
+        fields.put("exceeds_noise", difference.exceedsNoise());
+        return fields;
+    }
+}

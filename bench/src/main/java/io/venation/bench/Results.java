@@ -1,0 +1,178 @@
+package io.venation.bench;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import io.venation.bench.Series.Topic;
+import io.venation.cli.CommandFailure;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.zip.DataFormatException;
+import org.HdrHistogram.Histogram;
+
+/**
+ * Contains one run of {@code venation bench all}.
+ *
+ * @param machine     facts about it, by name.
+ * @param foreignLoad part of the processor time that other processes and other virtual machines have taken, 0..1.
+ * @param series      all figures. A baseline precedes the figures that use it.
+ * @param roundTrips  of all rounds, in nanoseconds.
+ */
+record Results(
+        Map<String, String> machine, double foreignLoad, List<Series> series, Map<String, Histogram> roundTrips) {
+    static final String FILE = "results.json";
+
+    private static final double NOISE_LIMIT = 0.1;
+    private static final double LOAD_LIMIT = 0.1;
+
+    /** Joins the results of several JVMs, which have the same figures. */
+    static Results join(final List<Results> all) {
+        final List<Series> series = new ArrayList<>();
+        for (final Series first : all.getFirst().series) {
+            final double[][] rounds = all.stream()
+                    .flatMap(each -> Stream.of(
+                            find(each.series, first.topic(), first.name()).rounds()))
+                    .toArray(double[][]::new);
+            final Series baseline = first.baseline() == null
+                    ? null
+                    : find(series, first.topic(), first.baseline().name());
+            series.add(new Series(first.topic(), first.name(), rounds, baseline));
+        }
+        final Map<String, Histogram> roundTrips = new LinkedHashMap<>();
+        all.forEach(each -> each.roundTrips.forEach((name, histogram) ->
+                roundTrips.computeIfAbsent(name, _ -> new Histogram(3)).add(histogram)));
+        final double load =
+                all.stream().mapToDouble(Results::foreignLoad).average().orElseThrow();
+        return new Results(all.getFirst().machine, load, series, roundTrips);
+    }
+
+    List<Series> of(final Topic topic) {
+        return series.stream().filter(each -> each.topic() == topic).toList();
+    }
+
+    static Series find(final List<Series> all, final Topic topic, final Object name) {
+        return all.stream()
+                .filter(each -> each.topic() == topic && each.name().equals(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the reasons for doubt about the figures. */
+    List<String> doubts() {
+        final List<String> doubts = new ArrayList<>();
+        if (series.getFirst().jvmCount() < Spread.COUNT_MINIMUM) {
+            doubts.add("There were fewer than " + Spread.COUNT_MINIMUM + " JVMs.");
+        }
+        if (foreignLoad > LOAD_LIMIT) {
+            doubts.add("Other work took " + Math.round(100 * foreignLoad) + " % of the processor time.");
+        }
+        final List<String> noisy = series.stream()
+                .filter(each -> each.baseline() != null && !(each.ratio().noise() <= NOISE_LIMIT))
+                .map(Series::name)
+                .toList();
+        if (!noisy.isEmpty()) {
+            doubts.add("These ratios are uncertain by more than 10 %: " + String.join(", ", noisy) + ".");
+        }
+        return doubts;
+    }
+
+    String verdict() {
+        return doubts().isEmpty()
+                ? "The machine was quiet: each ratio is certain to 10 %."
+                : "The machine was too noisy to trust all figures. " + String.join(" ", doubts());
+    }
+
+    Map<String, Object> json() {
+        final List<Object> figures = new ArrayList<>();
+        for (final Series each : series) {
+            final Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("topic", each.topic().name().toLowerCase(Locale.ROOT));
+            fields.put("name", each.name());
+            fields.put("unit", each.topic().unit);
+            fields.put("value", json(each.value()));
+            if (each.baseline() != null) {
+                fields.put("baseline", each.baseline().name());
+                fields.put("ratio", json(each.ratio()));
+            }
+            fields.put("rounds", each.rounds());
+            figures.add(fields);
+        }
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("machine", machine);
+        fields.put("foreign_load", foreignLoad);
+        fields.put("doubts", doubts());
+        fields.put("figures", figures);
+        final Map<String, String> histograms = new LinkedHashMap<>();
+        roundTrips.forEach((name, histogram) -> {
+            final ByteBuffer bytes = ByteBuffer.allocate(histogram.getNeededByteBufferCapacity());
+            final int length = histogram.encodeIntoCompressedByteBuffer(bytes);
+            histograms.put(name, Base64.getEncoder().encodeToString(Arrays.copyOf(bytes.array(), length)));
+        });
+        fields.put("round_trips", histograms);
+        return fields;
+    }
+
+    static Map<String, Object> json(final Spread spread) {
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("median", finite(spread.median()));
+        fields.put("low", finite(spread.low()));
+        fields.put("high", finite(spread.high()));
+        return fields;
+    }
+
+    /** A very short round can move no frame, and JSON has no number for a division by 0. */
+    static Double finite(final double value) {
+        return Double.isFinite(value) ? value : null;
+    }
+
+    /** Reads {@link #FILE}, or the directory that contains it. */
+    static Results read(final Path path) throws IOException {
+        final Path file = Files.isDirectory(path) ? path.resolve(FILE) : path;
+        return parse(file.toString(), new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+    }
+
+    /** Parses the JSON of {@link #json()}. The origin is for the message of a failure. */
+    static Results parse(final String origin, final String text) {
+        try {
+            return parse(JSON.std.mapFrom(text));
+        } catch (final IOException | DataFormatException | RuntimeException e) {
+            throw new CommandFailure(origin + ": not a result of `venation bench all --out DIR`", e);
+        }
+    }
+
+    private static Results parse(final Map<String, Object> json) throws DataFormatException {
+        final Map<String, String> machine = new LinkedHashMap<>();
+        ((Map<?, ?>) json.get("machine")).forEach((name, value) -> machine.put((String) name, (String) value));
+        final List<Series> series = new ArrayList<>();
+        for (final Object each : (List<?>) json.get("figures")) {
+            final Map<?, ?> figure = (Map<?, ?>) each;
+            final Topic topic = Topic.valueOf(figure.get("topic").toString().toUpperCase(Locale.ROOT));
+            final double[][] rounds = ((List<?>) figure.get("rounds"))
+                    .stream().map(Results::numbers).toArray(double[][]::new);
+            series.add(new Series(
+                    topic, (String) figure.get("name"), rounds, find(series, topic, figure.get("baseline"))));
+        }
+        final Map<String, Histogram> roundTrips = new LinkedHashMap<>();
+        for (final Map.Entry<?, ?> entry : ((Map<?, ?>) json.get("round_trips")).entrySet()) {
+            roundTrips.put((String) entry.getKey(), Histogram.fromString((String) entry.getValue()));
+        }
+        final Results results =
+                new Results(machine, ((Number) json.get("foreign_load")).doubleValue(), series, roundTrips);
+        results.json(); // fails if figures or rounds are missing
+        return results;
+    }
+
+    private static double[] numbers(final Object list) {
+        return ((List<?>) list)
+                .stream().mapToDouble(value -> ((Number) value).doubleValue()).toArray();
+    }
+}

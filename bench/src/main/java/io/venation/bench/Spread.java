@@ -1,0 +1,47 @@
+package io.venation.bench;
+
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.Arrays;
+
+/**
+ * Summarizes repeated measurements. The interval contains the true median in 95 of 100 runs, whatever the distribution is,
+ * if the measurements are independent and there are at least {@link #COUNT_MINIMUM}.
+ *
+ * @param median of the measurements.
+ * @param low    start of the interval.
+ * @param high   its end.
+ */
+record Spread(double median, double low, double high) {
+    static final int COUNT_MINIMUM = 6;
+
+    private static final double NORMAL_95 = 1.96;
+    private static final MathContext DIGITS = new MathContext(3);
+
+    static Spread of(final double... values) {
+        final double[] sorted = values.clone();
+        Arrays.sort(sorted);
+        final int count = sorted.length;
+        final int rank = Math.max(1, (int) ((count + 1 - NORMAL_95 * Math.sqrt(count)) / 2));
+        return new Spread((sorted[(count - 1) / 2] + sorted[count / 2]) / 2, sorted[rank - 1], sorted[count - rank]);
+    }
+
+    /** Returns the distance from the median to the farther end of the interval, as a part of the median. */
+    double noise() {
+        return Math.max(high - median, median - low) / median;
+    }
+
+    boolean overlaps(final Spread other) {
+        return low <= other.high && other.low <= high;
+    }
+
+    /** Formats a number with three digits. */
+    static String digits(final double value) {
+        return Double.isFinite(value) ? new BigDecimal(value).round(DIGITS).toPlainString() : "none";
+    }
+
+    @Override
+    public String toString() {
+        return digits(median) + " (" + digits(low) + " to " + digits(high) + ")";
+    }
+}

@@ -1,0 +1,107 @@
+package io.venation.bench;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.venation.bench.BenchCompareCommand.Difference;
+import io.venation.bench.Series.Topic;
+import io.venation.cli.CommandFailure;
+import io.venation.cli.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.HdrHistogram.Histogram;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the statistics of {@code bench all} and {@code bench compare} with rounds from a seed. */
+final class ResultsTest {
+    private final SplittableRandom random = new SplittableRandom(12_288);
+
+    @TempDir
+    private Path folder;
+
+    /** The speed of the machine changes by a factor of two between rounds. Each JVM has noise that all its rounds share. */
+    private Results run(final int jvmCount, final double ratio, final double noise, final double load) {
+        final List<Results> all = new ArrayList<>();
+        while (all.size() < jvmCount) {
+            final double ofJvm = ratio * random.nextDouble(1 - noise, 1 + noise);
+            final double[] raw = random.doubles(13, 2, 4).toArray();
+            final double[] sealed =
+                    Arrays.stream(raw).map(speed -> speed * ofJvm).toArray();
+            final List<Series> series = new ArrayList<>();
+            for (final Topic topic : Topic.values()) {
+                series.add(new Series(topic, "raw", new double[][] {raw}, null));
+                series.add(new Series(topic, "sealed", new double[][] {sealed}, series.getLast()));
+            }
+            final Histogram histogram = new Histogram(3);
+            histogram.recordValue(5_000);
+            all.add(new Results(Map.of("CPU", "<b>"), load, series, Map.of("ipc raw", histogram)));
+        }
+        return Results.join(all);
+    }
+
+    private static Difference ofRatios(final Results before, final Results after) {
+        return BenchCompareCommand.differences(before, after).get(1);
+    }
+
+    @Test
+    void shouldCoverTheMedianInMostRuns() {
+        for (final int rounds : new int[] {Spread.COUNT_MINIMUM, 9, 21, 41}) {
+            int coveredCount = 0;
+            for (int i = 0; i < 2_000; i++) {
+                final Spread spread =
+                        Spread.of(random.doubles(rounds).map(x -> 1 / x).toArray());
+                coveredCount += spread.low() <= 2 && 2 <= spread.high() ? 1 : 0;
+            }
+            assertTrue(coveredCount >= 1_880 && coveredCount < 1_990, rounds + " rounds: " + coveredCount);
+        }
+    }
+
+    @Test
+    void shouldTellAChangeFromNoise() {
+        int falseCount = 0;
+        for (int i = 0; i < 200; i++) {
+            falseCount += ofRatios(run(6, 0.5, 0.1, 0), run(6, 0.5, 0.1, 0)).exceedsNoise() ? 1 : 0;
+            assertTrue(ofRatios(run(6, 0.5, 0.1, 0), run(6, 0.4, 0.1, 0)).exceedsNoise());
+        }
+        assertTrue(falseCount <= 3, falseCount + " of 200");
+        assertFalse(ofRatios(run(2, 0.5, 0.1, 0), run(21, 0.1, 0.1, 0)).exceedsNoise());
+    }
+
+    @Test
+    void shouldNameEachReasonForDoubt() {
+        assertEquals(List.of(), run(21, 0.5, 0.05, 0.05).doubts());
+        assertEquals(
+                List.of("There were fewer than 6 JVMs."), run(5, 0.5, 0.05, 0).doubts());
+        assertEquals(
+                List.of("Other work took 30 % of the processor time."),
+                run(21, 0.5, 0.05, 0.3).doubts());
+        assertTrue(run(21, 0.5, 0.9, 0).verdict().contains("uncertain by more than 10 %: sealed"));
+    }
+
+    @Test
+    void shouldReadWhatItHasWrittenAndNothingElse() throws IOException {
+        final String json = Json.of(run(7, 0.5, 0.1, 0.25).json());
+        final Path file = Files.writeString(folder.resolve(Results.FILE), json);
+        assertEquals(json, Json.of(Results.read(folder).json()));
+        for (final String wrong : List.of("", "[]", "{}", json.replaceAll("\"rounds\":\\[.*?]]", "\"rounds\":[]"))) {
+            Files.writeString(file, wrong);
+            assertThrows(CommandFailure.class, () -> Results.read(file), wrong);
+        }
+    }
+
+    @Test
+    void shouldWriteOnePageWithoutForeignMarkup() {
+        final String page = Report.of(run(7, 0.5, 0.1, 0), Map.of("bench x", "<script>"));
+        assertTrue(page.contains("&lt;script>") && page.contains("&lt;b>") && page.contains("<polyline"), page);
+        assertFalse(page.matches("(?s).*(<script|src=|href=|url\\().*"), page);
+    }
+}
