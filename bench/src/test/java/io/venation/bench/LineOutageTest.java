@@ -54,7 +54,12 @@ final class LineOutageTest {
         private static void send(final DatagramChannel channel, final InetSocketAddress address) throws IOException {
             final ByteBuffer datagram = ByteBuffer.allocate(2 * Long.BYTES);
             for (long number = 0; ; number++) {
-                channel.send(datagram.clear().putLong(number).putLong(System.nanoTime()).flip(), address);
+                channel.send(
+                        datagram.clear()
+                                .putLong(number)
+                                .putLong(System.nanoTime())
+                                .flip(),
+                        address);
                 LockSupport.parkNanos(INTERVAL_NS);
             }
         }

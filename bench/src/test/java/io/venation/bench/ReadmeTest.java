@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -36,7 +35,7 @@ final class ReadmeTest {
         assertTrue(commands.size() >= 6, () -> "README commands: " + commands);
         final Path work = Files.createDirectory(directory.resolve("work"));
         Files.copy(ROOT.resolve("README.md"), work.resolve("README.md"));
-        launcher(work.resolve("venation"));
+        TestLauncher.write(work.resolve("venation"));
         final List<String> script = new ArrayList<>(List.of("set -eu"));
         for (final String command : commands) {
             // other test runs may use /tmp and the port at the same time
@@ -56,16 +55,6 @@ final class ReadmeTest {
                 -1,
                 Files.mismatch(work.resolve("README.md"), directory.resolve("tmp/venation-inbox/README.md")),
                 output);
-    }
-
-    /** Writes a launcher that does not build the project, but uses the class path of this test. */
-    private static void launcher(final Path path) throws IOException {
-        Files.writeString(
-                path,
-                "#!/bin/sh\nexec '" + Path.of(System.getProperty("java.home"), "bin", "java") + "' '@"
-                        + ROOT.resolve(".config/jvm.options") + "' -cp '" + System.getProperty("java.class.path")
-                        + "' io.venation.cli.VenationMain \"$@\"\n");
-        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     @Test
