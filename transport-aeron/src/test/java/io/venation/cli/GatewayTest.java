@@ -473,7 +473,7 @@ final class GatewayTest {
     void shouldSeparateSitesFromTheStatus() throws IOException {
         final String own = "127.0.0.1:" + port;
         assertTrue(request("GET", own, "/status").text().contains("\"network\""));
-        assertTrue(request("GET", "localhost:" + port, "/").text().contains("Venation node"));
+        assertTrue(request("GET", "localhost:" + port, "/").text().contains("<title>Venation<"));
         assertStatus(404, get("my-site", "/status"));
         for (final String host : List.of("example.com", "my-site.localhost", "my-site.localhost.example.com:" + port)) {
             assertStatus(403, request("GET", host, "/"));
