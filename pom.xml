@@ -273,6 +273,11 @@
           <version>3.9.0</version>
         </plugin>
         <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.1.0</version>
+        </plugin>
+        <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.4</version>
@@ -348,6 +353,8 @@
           <version>3.5.0</version>
           <configuration>
             <archive>
+              <!-- these two files would have the umask of the build -->
+              <addMavenDescriptor>false</addMavenDescriptor>
               <manifestEntries>
                 <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
               </manifestEntries>
@@ -442,6 +449,36 @@
   </build>
 
   <profiles>
+    <!-- A jar has the modes of its files. A release must not depend on the umask. transport-aeron makes the packages. -->
+    <profile>
+      <id>dist</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>set-modes</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <mkdir dir="${project.build.outputDirectory}"/>
+                    <exec executable="chmod" failonerror="true">
+                      <arg line="-R u=rwX,go=rX"/>
+                      <arg value="${project.build.outputDirectory}"/>
+                    </exec>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- the tests that also run for a moment in every build, for as long as it takes: 100 GB, minutes, hundreds of kills -->
     <profile>
       <id>long</id>
