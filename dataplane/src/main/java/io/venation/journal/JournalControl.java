@@ -433,8 +433,8 @@ public final class JournalControl implements AutoCloseable {
      * @return its entry, new if there was none. If all are in use, the new entry replaces an unreachable peer.
      */
     public PeerStatus peer(final String name) {
-        // The system's lock excludes other processes, but not other threads. It also ends if any thread closes this
-        // file.
+        // The system's lock excludes other processes, but not other threads.
+        // The system also releases the lock if any thread closes this file.
         synchronized (JournalControl.class) {
             try (FileChannel file = StoreFiles.open(directory.resolve(NAME), StandardOpenOption.WRITE)) {
                 file.lock(); // until the file is closed

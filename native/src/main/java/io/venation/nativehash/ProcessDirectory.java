@@ -99,7 +99,7 @@ public final class ProcessDirectory implements AutoCloseable {
     /**
      * Deletes the directories that dead processes of this user left.
      *
-     * @param place where they are; it need not exist.
+     * @param place their parent directory, which need not exist.
      */
     public static void deleteDead(final Path place) {
         final String[] found = place.toFile().list((directory, name) -> name.startsWith("venation-"));
@@ -114,9 +114,9 @@ public final class ProcessDirectory implements AutoCloseable {
     }
 
     /**
-     * Lists the directories whose name has the id of no process. Their process is dead, or runs in another container.
+     * Lists the directories of processes that this one cannot see. Such a process is dead, or runs in another container.
      *
-     * @param place where they are; it need not exist.
+     * @param place their parent directory, which need not exist.
      * @return directories of any user.
      */
     public static List<Path> withoutProcess(final Path place) {

@@ -21,7 +21,7 @@ public final class ChannelProfile {
     public static final int NETWORK_MTU = 1_440;
     /** For IPv6, whose header is 20 bytes longer. A packet has 1,484 bytes. */
     public static final int NETWORK_MTU_IPV6 = 1_408;
-    /** Of a publication to another machine. Half a term is in transit at most. */
+    /** Term length of a publication to another machine. Half a term is in transit at most. */
     private static final int NETWORK_TERM_LENGTH = 16 * 1024 * 1024;
 
     private ChannelProfile() {}

@@ -7,7 +7,7 @@ import io.aeron.Aeron;
  * closed. One thread: that of all the streams.
  */
 public final class StreamTotals {
-    /** Stands in the labels of the counters in place of a stream. */
+    /** The labels of the counters have this text instead of the name of a stream. */
     static final String NAME = "all sessions";
 
     final PublicationCounters sent;

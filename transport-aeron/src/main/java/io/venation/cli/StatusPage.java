@@ -121,7 +121,7 @@ final class StatusPage implements AutoCloseable {
         } catch (final BindException e) {
             if (wanted == DEFAULT_PORT) {
                 openPage(0);
-            } else if (wanted != 0) { // if no port works, there is no loopback interface, and so no reader
+            } else if (wanted != 0) { // without loopback, even port 0 fails: then there is no page
                 throw new CommandFailure("--page=" + wanted + ": " + e.getMessage() + ". Choose another port", e);
             }
             return;
