@@ -50,7 +50,7 @@ public final class BenchAllCommand implements VenationCommand {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--quick", description = "Take about eight minutes instead of an hour or more.")
+    @Option(names = "--quick", description = "Take about seven minutes instead of an hour or more.")
     private boolean quick;
 
     @Option(
