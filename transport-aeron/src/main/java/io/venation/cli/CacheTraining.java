@@ -42,7 +42,7 @@ final class CacheTraining {
 
     /**
      * Prints the help, and hashes a file. With a second directory, does the work of a network instead: signs data, exchanges
-     * messages between three nodes, changes a ledger, and sends the first directory from this process to itself, with the encryption
+     * messages between three nodes, changes a ledger, copies a store, and sends the first directory from this process to itself, with the encryption
      * and the small datagrams of a long line. The JVM must learn how datagrams are encrypted: otherwise this takes most of the
      * processor time of the first seconds of a transfer. Then it ends the JVM.
      *
@@ -62,11 +62,14 @@ final class CacheTraining {
         final TrustedNode self = new TrustedNode(
                 NODE,
                 keyDirectory.key().id(),
-                List.of(new Permission(Permission.Kind.SEND, directory.toString())),
+                List.of(
+                        new Permission(Permission.Kind.SEND, directory.toString()),
+                        new Permission(Permission.Kind.STORE_READ, "")),
                 address);
         keyDirectory.changeTrusted(trusted -> trusted.with(self));
         sign(keyDirectory.key());
         tell(directory);
+        sync(args[0], directory, keys);
         Thread.ofPlatform()
                 .daemon()
                 .start(() -> System.exit(run("send", args[0], "--to", NODE, "--mtu", "1440", "--keys", keys)));
@@ -80,6 +83,29 @@ final class CacheTraining {
                 throw new IllegalStateException("a signature is wrong");
             }
         }
+    }
+
+    /** Stores a directory, serves the store until the JVM ends, and copies it. */
+    private static void sync(final String content, final Path directory, final String keys) throws IOException {
+        final String source = directory.resolve("source").toString();
+        final String address = "127.0.0.1:" + freePort();
+        run("store", "put", content, "--store", source);
+        Thread.ofPlatform()
+                .daemon()
+                .start(() -> run(
+                        "store",
+                        "serve",
+                        "--store",
+                        source,
+                        "--listen",
+                        address,
+                        "--keys",
+                        keys,
+                        "--page",
+                        "0",
+                        "--mtu",
+                        "1440"));
+        run("snapshot", "sync", address, directory.resolve("copy").toString(), "--keys", keys);
     }
 
     /** Lets three nodes exchange messages. */

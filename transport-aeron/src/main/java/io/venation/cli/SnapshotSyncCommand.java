@@ -318,12 +318,13 @@ final class SnapshotSyncCommand extends StorageCommand {
         if (!roots.isEmpty() && MappedFrameStore.suite(target).isEmpty()) {
             requireAny(wanted, sources); // do not create the target in vain
         }
+        final long totalBytes =
+                roots.isEmpty() ? first.frameCount() * LatticeFrame.LENGTH : -1; // a root can be any part of the store
         FetchResult sum = new FetchResult(0, 0, 0, 0, 0);
         StoreReconciliation.Result reconciled = null;
         long complete = 0;
         try (MappedFrameStore store = stores().open(target, suite);
-                Progress progress =
-                        Progress.of(console(), "synced", first.frameCount() * LatticeFrame.LENGTH, json())) {
+                Progress progress = Progress.of(console(), "synced", totalBytes, json())) {
             final FetchListener listener = new Faults(sources, progress);
             if (all) {
                 reconciled = reconcile(store, sources, first, suite.digestAlgorithm(), listener);

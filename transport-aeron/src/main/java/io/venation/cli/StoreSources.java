@@ -54,9 +54,15 @@ final class StoreSources implements AutoCloseable {
      * @param name       the name as the user typed it.
      * @param frames     reads frames; a {@link StoreClient} for a peer, a {@code StoreView} for a directory.
      * @param suite      suite of the store.
-     * @param frameCount number of frames in the store.
      */
-    record Source(String name, FrameSource frames, Suite suite, long frameCount) {
+    record Source(String name, FrameSource frames, Suite suite) {
+        /** Returns the number of frames in the store. For a peer, this takes a round trip. */
+        long frameCount() {
+            return frames instanceof final StoreClient peer
+                    ? peer.position().frameCount()
+                    : ((StoreReader) frames).frameCount();
+        }
+
         /** Returns the current roots. */
         Collection<Digest> roots() {
             return frames instanceof final StoreClient peer
@@ -83,7 +89,7 @@ final class StoreSources implements AutoCloseable {
         final Path directory = RawText.path(name);
         final Suite suite = StoreOpener.suite(directory);
         final StoreReader reader = command.stores().reader(directory);
-        return opened(new Source(name, reader, suite, reader.frameCount()));
+        return opened(new Source(name, reader, suite));
     }
 
     private Source opened(final Source source) {
@@ -114,17 +120,7 @@ final class StoreSources implements AutoCloseable {
                     SessionContext.of(driver.aeron(), command.kernels(), keys == null ? null : nodes),
                     endpoint,
                     new Waiting(driver.newIdleStrategy()));
-            boolean isOpen = false;
-            try {
-                final Source source = new Source(
-                        name, frames, frames.suite(), frames.position().frameCount());
-                isOpen = true;
-                return source;
-            } finally {
-                if (!isOpen) {
-                    frames.close();
-                }
-            }
+            return new Source(name, frames, frames.suite());
         } catch (final AeronException e) {
             throw new CommandFailure(name + ": " + e.getMessage(), e);
         }
