@@ -5,7 +5,6 @@ import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.driver.status.SystemCounters;
 import io.venation.tuning.Profile;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
@@ -21,6 +20,7 @@ final class DriverIdleStrategy implements IdleStrategy {
     static final long LINE_SLEEP_NS = TimeUnit.MICROSECONDS.toNanos(200);
 
     private final IdleStrategy local;
+    private final IdleStrategy line;
     private final ReceiveGuard guard;
     private final LineLoad load;
     private final MediaDriver.Context context;
@@ -31,6 +31,7 @@ final class DriverIdleStrategy implements IdleStrategy {
         this.load = load;
         this.context = context;
         local = of(idle);
+        line = load.newDriverStrategy(LINE_SLEEP_NS);
     }
 
     /** Creates the strategy that a profile names, for one thread. */
@@ -53,6 +54,7 @@ final class DriverIdleStrategy implements IdleStrategy {
     public void idle(final int workCount) {
         if (workCount > 0) {
             reset();
+            line.idle(workCount);
         } else {
             idle();
         }
@@ -71,7 +73,7 @@ final class DriverIdleStrategy implements IdleStrategy {
                     nowNs);
         }
         if (sleeps()) {
-            LockSupport.parkNanos(load.sleepNs(LINE_SLEEP_NS));
+            line.idle();
         } else {
             local.idle();
         }

@@ -330,7 +330,7 @@ public final class EmbeddedDriver implements AutoCloseable {
      * @return a strategy for any number of threads.
      */
     public IdleStrategy newIdleStrategy() {
-        return load.newIdleStrategy(DriverIdleStrategy.LINE_SLEEP_NS);
+        return load.newAgentStrategy(DriverIdleStrategy.LINE_SLEEP_NS);
     }
 
     /** Returns the signal that wakes the driver of a node, and all threads that use its idle strategy. */
