@@ -25,7 +25,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Measures the delay of a stream: {@code LinkDelay write DIR FRAMES FRAMES_PER_SECOND} and {@code LinkDelay read DIR FRAMES}.
  *
  * <p>Each end prints a line for each frame. The writer prints how long the frame has waited for its fsync. The reader prints the
- * time since the frame was due, which the frame contains. Both are nanoseconds.
+ * time since the call of {@code offer}, which the frame contains. If an earlier call has delayed this one, the time counts from when the
+ * frame was due. Both are nanoseconds.
  */
 final class LinkDelay {
     private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(100);
@@ -33,7 +34,7 @@ final class LinkDelay {
     /**
      * Contains the nanoseconds of all frames except the first tenth, during which the JVMs compile.
      *
-     * @param delays from the time at which a frame was due until it was read, less its fsync at the source.
+     * @param delays from {@code offer} until the frame was read, less its fsync at the source.
      * @param fsyncs from the end of {@code offer} until the frame was durable at the source.
      */
     record Result(Histogram delays, Histogram fsyncs) {
@@ -83,10 +84,11 @@ final class LinkDelay {
                 final long startNs = System.nanoTime();
                 for (int i = 0; i < frameCount; i++) {
                     final long dueNs = startNs + TimeUnit.SECONDS.toNanos(i) / framesPerSecond;
+                    final boolean isLate = System.nanoTime() - dueNs >= 0;
                     while (System.nanoTime() - dueNs < 0) {
                         LockSupport.parkNanos(dueNs - System.nanoTime());
                     }
-                    payload.putLong(0, dueNs);
+                    payload.putLong(0, isLate ? dueNs : System.nanoTime());
                     if (writer.offer(payload, 0, payload.capacity()) < 0) {
                         throw new IOException(directory + ": the disk is full");
                     }

@@ -39,6 +39,7 @@
 #define LATE_NS 2000000
 #define BATCH 64
 #define PAUSE_NS 200000 /* a wake-up for each packet would take the processors away from the programs at the ends */
+#define LIGHT_PACKETS 64 /* with fewer packets under way, each arrives on time */
 #define BULK_PACKETS 512 /* with so many packets under way, the pause is longer */
 #define BULK_PAUSE_NS 1000000
 
@@ -197,6 +198,7 @@ static int run(char **arguments) {
         if (count_a || count_b || next_ns < t + 1000000) {
             uint32_t under_way = d[0].straight.head - d[0].straight.tail + d[1].straight.head - d[1].straight.tail;
             struct timespec pause = {0, under_way < BULK_PACKETS ? PAUSE_NS : BULK_PAUSE_NS};
+            if (under_way < LIGHT_PACKETS && next_ns - t < PAUSE_NS) pause.tv_nsec = next_ns - t;
             ppoll(inputs + 2, 1, &pause, NULL);
         } else {
             struct timespec pause = {0, next_ns == INT64_MAX ? 100000000 : next_ns - t};
