@@ -124,6 +124,10 @@ final class CutLineTest {
                     forward(true);
                 }
                 input.close();
+                while (write.process().isAlive()) { // the blocks of many cuts can be left
+                    final int before = durable(copy);
+                    sink.waitFor(() -> !write.process().isAlive() || durable(copy) > before);
+                }
                 assertEquals(0, write.outcome().exitCode());
             }
             assertEquals(durable(journal), durable(copy));
