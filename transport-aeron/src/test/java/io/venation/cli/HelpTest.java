@@ -3,6 +3,7 @@ package io.venation.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.ServiceLoader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** Tests that the help of each command has exit codes and valid examples, and that its lines fit a terminal. */
@@ -57,15 +59,19 @@ class HelpTest {
 
     /** Runs an example without the files that it needs. Only a usage error counts. Skips commands that need a peer. */
     private void assertValid(final String example) throws Exception {
-        if (!example.contains(":409")) {
+        if (example.startsWith("try ")) { // TryCommandTest and .ci/run start these nodes
+            final CommandLine.ParseResult parsed =
+                    VenationMain.describe().parseArgs(example.split(" ")).subcommand();
+            final String scenario = parsed.matchedPositionalValue(0, "");
+            assertTrue(run("try").out().contains(": venation try " + scenario + "\n"), example);
+        } else if (!example.contains(":409")) {
             final String line = example.replaceAll(" >.*", "")
                     .replaceAll("(?<= )/(srv|tmp|mnt)/", folder + "/")
                     .replaceAll("--seconds \\d+", "--seconds 1");
             final String more = line.startsWith("keys")
                     ? " --keys " + folder.resolve("keys")
                     : line.equals("sim nodes") ? " --seeds 1" : ""; // not the 1,000 of the default
-            final CommandRun run =
-                    line.startsWith("try ") ? Forked.withInput(new byte[0], line.split(" ")) : run(line + more);
+            final CommandRun run = run(line + more);
             assertNotEquals(VenationMain.EXIT_USAGE, run.exitCode(), example);
         }
     }
