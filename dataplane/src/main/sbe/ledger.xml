@@ -242,7 +242,7 @@
     </group>
     <data name="planBytes" id="8" type="shortBytes" description="for PREPARE and COMMIT: TransactionPlan"/>
   </sbe:message>
-  <sbe:message name="LedgerIntroduction" id="33" description="command: tells a ledger the members of another one">
+  <sbe:message name="LedgerIntroduction" id="33" description="command: tells a ledger the members of another one. If its first Epoch has several members, it follows">
     <field name="step" id="1" type="TransactionStep" description="INTRODUCE"/>
     <field name="founder" id="2" type="Words"/>
     <field name="nonce" id="3" type="Words" description="the id of the other ledger is a hash of founder and nonce"/>
@@ -269,7 +269,7 @@
   </sbe:message>
 
   <!-- Without message header. -->
-  <sbe:message name="StateProof" id="18" description="proves a state of the ledger, and its members">
+  <sbe:message name="StateProof" id="18" description="proves a state of the ledger, and its members. If the first Epoch has several members, it follows">
     <field name="founder" id="1" type="Words" description="id of the first member"/>
     <field name="nonce" id="2" type="Words" description="the id of the network is a hash of founder and nonce"/>
     <field name="state" id="3" type="StateFields"/>
@@ -288,5 +288,24 @@
     </group>
     <data name="state" id="5" type="varBytes" description="StateProof"/>
     <data name="key" id="6" type="shortBytes"/>
+  </sbe:message>
+  <sbe:message name="LedgerCreation" id="37" description="command for the main ledger: creates a named ledger">
+    <field name="kind" id="1" type="uint8" description="64"/>
+    <field name="signature" id="2" type="SignatureWords" description="of a member of the main ledger"/>
+    <data name="first" id="3" type="shortBytes" description="Epoch with the number 1"/>
+    <data name="name" id="4" type="shortBytes" description="ASCII"/>
+  </sbe:message>
+  <sbe:message name="LedgerDefinition" id="38" description="value in the map of the main ledger: a named ledger">
+    <field name="nonce" id="1" type="Words"/>
+    <group name="earlier" id="2" dimensionType="groupSizeEncoding" description="the named ledgers that existed before, in their order">
+      <field name="ledger" id="3" type="Words"/>
+    </group>
+    <data name="first" id="4" type="shortBytes" description="Epoch with the number 1"/>
+  </sbe:message>
+  <sbe:message name="NamedProof" id="39" description="file: proves the value of a key in a named ledger">
+    <field name="magic" id="1" type="Magic" description="the letters PN"/>
+    <field name="version" id="2" type="uint16" description="1"/>
+    <data name="definition" id="3" type="varBytes" description="MapProof of the LedgerDefinition in the main ledger"/>
+    <data name="value" id="4" type="varBytes" description="MapProof in the named ledger"/>
   </sbe:message>
 </sbe:messageSchema>

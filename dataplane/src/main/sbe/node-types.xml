@@ -27,6 +27,7 @@
       <validValue name="VOTE">12</validValue>
       <validValue name="TIMEOUT">13</validValue>
       <validValue name="COMMANDS">14</validValue>
+      <validValue name="CREATION">15</validValue>
     </enum>
     <composite name="SignedStatement" description="the bytes that a node signs">
       <type name="prefix" primitiveType="uint8" length="16" description="the letters HOLO-STATEMENT-1"/>

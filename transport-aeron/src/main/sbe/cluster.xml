@@ -28,4 +28,8 @@
   </sbe:message>
   <sbe:message name="Present" id="5" description="to the members of the ledger: the sender can keep it, or does so"/>
   <sbe:message name="LogLost" id="6" description="to the members of the ledger: the sender is one of them, but has lost the log"/>
+  <sbe:message name="Named" id="7" description="contains a message that belongs to a named ledger">
+    <field name="ledger" id="1" type="Digest" description="its id"/>
+    <data name="message" id="2" type="varBytes" description="of this schema, or of the schemas ledger and consensus, with its header"/>
+  </sbe:message>
 </sbe:messageSchema>

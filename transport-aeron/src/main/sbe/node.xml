@@ -152,6 +152,25 @@
       <data name="value" id="5" type="varBytes"/>
     </group>
   </sbe:message>
+  <sbe:message name="CreateLedger" id="44" description="from a user: creates a named ledger">
+    <field name="trustsNobody" id="1" type="BooleanType" description="whether some of its members may lie"/>
+    <data name="nodes" id="2" type="varBytes" description="ids of 1 to 13 nodes, 32 bytes each"/>
+    <data name="name" id="3" type="varBytes" description="ASCII"/>
+  </sbe:message>
+  <sbe:message name="LedgerCreated" id="45" description="answers a CreateLedger, when the ledger has ordered a command">
+    <field name="missingCount" id="1" type="uint8" description="number of members of the main ledger that must sign too; then the ledger does not exist yet"/>
+  </sbe:message>
+  <sbe:message name="ForLedger" id="46" description="from a user: contains a request for a named ledger">
+    <data name="name" id="1" type="varBytes" description="ASCII"/>
+    <data name="request" id="2" type="varBytes" description="with its header"/>
+  </sbe:message>
+  <sbe:message name="SubmitForReceipt" id="47" description="from a user: submits a command. Status messages contain its io.venation.ledger.CommitReceipt">
+    <data name="command" id="1" type="varBytes"/>
+  </sbe:message>
+  <sbe:message name="GetResolvedState" id="48" description="from a user: ends the transactions that have locked keys, then as GetState with isLatest">
+    <field name="isPrefix" id="1" type="BooleanType" description="whether all keys count that begin with this one"/>
+    <data name="key" id="2" type="varBytes"/>
+  </sbe:message>
   <sbe:message name="DeliveryProof" id="8" description="file: proves that nodes have received data. Without message header">
     <field name="magic" id="1" type="Magic" description="the letters PD"/>
     <field name="version" id="2" type="uint16" description="1"/>

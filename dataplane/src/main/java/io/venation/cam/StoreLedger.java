@@ -6,6 +6,8 @@ import io.venation.codec.cam.StoreHeadDecoder;
 import io.venation.codec.cam.StoreHeadEncoder;
 import io.venation.frame.LatticeFrame;
 import io.venation.ledger.CertifiedMap;
+import io.venation.ledger.Epoch;
+import io.venation.ledger.LedgerCreation;
 import io.venation.ledger.OrderedMap;
 import io.venation.ledger.StateMachine;
 import io.venation.node.NodeTypes;
@@ -33,7 +35,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * sweep. A {@link StoreCommand} changes it. Its result has 8 bytes, see {@link #result}.
  *
  * <p>Users have entries of their own in the same map. They change them with the commands of an {@link OrderedMap}, whose results have
- * one byte. The keys of the store begin with byte 0, and these commands cannot change them.
+ * one byte. The keys of the store begin with byte 0, and these commands cannot change them. The same holds for the named
+ * ledgers, see {@link LedgerCreation}.
  *
  * <pre>
  *   entry 0, …         value
@@ -90,6 +93,8 @@ public class StoreLedger implements StateMachine {
     private State written;
     /** Bytes of its shard map. */
     private int mapLength;
+    /** Its members may create named ledgers. Null outside a ledger. */
+    private Epoch epoch;
 
     /**
      * Creates the state of a new network, in which one node stores everything.
@@ -259,6 +264,11 @@ public class StoreLedger implements StateMachine {
     }
 
     @Override
+    public void onEpoch(final Epoch current) {
+        epoch = current;
+    }
+
+    @Override
     public int apply(
             final long logTimeMs,
             final DirectBuffer command,
@@ -270,6 +280,11 @@ public class StoreLedger implements StateMachine {
         }
         if (length > 0 && (command.getByte(offset) & 0xFF) < FIRST_KIND) {
             return entries.apply(logTimeMs, command, offset, length, result);
+        }
+        if (length > 0 && epoch != null && LedgerCreation.isCreation(command.getByte(offset))) {
+            result.putByte(0, (byte) LedgerCreation.apply(
+                    entries, network, epoch, logTimeMs, new UnsafeBuffer(command, offset, length)));
+            return 1;
         }
         long value;
         try {

@@ -12,6 +12,7 @@ import io.venation.sim.Scenario;
 import io.venation.sim.World;
 import io.venation.store.RootedStore;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -88,7 +89,7 @@ public class BankScenario implements Scenario {
                         };
                 final TransactionClient client = client(host, new Process(world, host.self(), Integer.MAX_VALUE));
                 clients.put(host.self(), client);
-                new OldLocks(host, client, id, () -> map(node, host.self())).start();
+                new OldLocks(client, id, () -> map(node, host.self())).start();
                 return node;
             });
         }
@@ -331,9 +332,9 @@ public class BankScenario implements Scenario {
         }
         final Transfer transfer = transfers.next(world.nanoTime());
         final List<Account> accounts = new ArrayList<>(transfers.accounts);
-        while (accounts.size() > 3) {
-            accounts.remove(world.random().nextInt(accounts.size()));
-        }
+        Collections.shuffle(
+                accounts, world.random()); // so that each of two transfers can read what the other one writes
+        accounts.subList(3, accounts.size()).clear();
         final Account from = accounts.get(0);
         final Account to = accounts.get(1);
         final int stepCount = world.random().nextInt(3) == 0 ? world.random().nextInt(MOST_STEPS) : Integer.MAX_VALUE;

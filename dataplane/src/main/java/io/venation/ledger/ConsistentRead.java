@@ -1,11 +1,13 @@
 package io.venation.ledger;
 
 import io.venation.receipt.Digest;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
- * Reads several ledgers at one point in the order of all transactions: each transaction is visible in all of them, or in none.
+ * Reads several ledgers together: each transaction is visible in all of them, or in none.
  *
  * <p>Each map knows which heights of the other ledgers it has seen in receipts. If the map of another ledger is older, {@link #outdated}
  * returns that ledger. Get a newer map of it, and create the object again.
@@ -33,6 +35,26 @@ public final class ConsistentRead {
                 .filter(entry -> entry.getValue().height() < seen.get(entry.getKey()))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /**
+     * Returns the other ledgers with which the maps have had transactions. Add their maps, unless a hostile client has invented them. A
+     * transaction can have read what another one has written, in any of them.
+     */
+    public Set<Digest> missing() {
+        final Set<Digest> partners = new HashSet<>();
+        for (final CertifiedMap map : maps.values()) {
+            partners.addAll(OtherLedgers.clock(map).counters().keySet());
+            TransactionTable.prepared(map).values().forEach(home -> partners.add(home.ledger()));
+        }
+        partners.removeAll(maps.keySet());
+        return partners;
+    }
+
+    /** Returns whether a transaction has locked keys in one of the maps. */
+    public boolean hasLocks() {
+        return maps.values().stream()
+                .anyMatch(map -> !TransactionTable.prepared(map).isEmpty());
     }
 
     /**

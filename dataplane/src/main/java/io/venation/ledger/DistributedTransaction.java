@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * <p>If another transaction has locked a key, the transaction tries again after a random pause. If its client stops, the ledgers end it
  * with {@link OldLocks}.
  *
- * <p>One thread, that of the client.
+ * <p>One thread, which can be any. The outcome arrives on that of the client.
  */
 public final class DistributedTransaction {
     private static final int ATTEMPT_LIMIT = 20;
@@ -70,7 +70,7 @@ public final class DistributedTransaction {
     /**
      * Refuses the transaction if an entry has another value.
      *
-     * @param ledger from {@link TransactionClient#add}. The ledger that is used first decides about the transaction.
+     * @param ledger id of a ledger of the client.
      * @param key    up to 253 bytes.
      * @param value  that the entry must have; null if the ledger must not have the key.
      * @return this object.
@@ -111,7 +111,9 @@ public final class DistributedTransaction {
                         .map(entry -> entry.getValue().command(entry.getKey()))
                         .toList()));
         TransactionAttempt.checkLength(commands);
-        client.meet(commands.sequencedKeySet(), () -> attempt(commands, then));
+        final Digest home = client.home(commands.sequencedKeySet());
+        commands.putFirst(home, commands.get(home));
+        client.execute(() -> client.meet(commands.sequencedKeySet(), () -> attempt(commands, then)));
     }
 
     private void attempt(final SequencedMap<Digest, List<byte[]>> commands, final Consumer<TransactionOutcome> then) {
@@ -126,7 +128,7 @@ public final class DistributedTransaction {
             if (kind == TransactionOutcome.Kind.BUSY && attemptCount < ATTEMPT_LIMIT) {
                 client.after(client.random().nextLong(1, LONGEST_PAUSE_MS), () -> attempt(commands, then));
             } else {
-                then.accept(new TransactionOutcome(kind, receipt));
+                then.accept(new TransactionOutcome(kind, receipt, attemptCount));
             }
         });
     }

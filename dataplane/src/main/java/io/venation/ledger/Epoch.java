@@ -6,10 +6,12 @@ import io.venation.node.Certificate;
 import io.venation.node.NodeTypes;
 import io.venation.node.Statement;
 import io.venation.receipt.Digest;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -80,6 +82,51 @@ public record Epoch(long number, long attempt, List<Digest> members, Trust trust
         final long number =
                 (history.latest().generation() + 1) * GENERATION_LENGTH + random.nextLong(GENERATION_LENGTH / 2);
         return new Epoch(number, history.lastRecovery(), members);
+    }
+
+    /** Returns the first epoch of a network. Its founder keeps the ledger alone. */
+    public static Epoch ofFounder(final Digest founder) {
+        return new Epoch(1, 0, List.of(founder));
+    }
+
+    /** Fails if no ledger can begin with this epoch. */
+    void requireFirst() {
+        if (number != 1 || attempt != 0) {
+            throw new IllegalArgumentException("number=" + number + " attempt=" + attempt + ": must be 1 and 0");
+        }
+    }
+
+    /** Returns the first member. */
+    Digest founder() {
+        return members.getFirst();
+    }
+
+    /** Encodes a first epoch at the end of a message that contains its {@link #founder}. If that is the only member, this adds no bytes. */
+    byte[] appendTo(final byte... message) {
+        final byte[] rest = members.size() == 1 ? new byte[0] : toBytes();
+        final byte[] bytes = Arrays.copyOf(message, message.length + rest.length);
+        System.arraycopy(rest, 0, bytes, message.length, rest.length);
+        return bytes;
+    }
+
+    /**
+     * Decodes what {@link #appendTo} has added.
+     *
+     * @param offset length of the message before.
+     * @throws IllegalArgumentException if it is no first epoch with this founder.
+     */
+    static Epoch parseAppended(final Digest founder, final DirectBuffer message, final int offset) {
+        if (offset >= message.capacity()) {
+            return ofFounder(founder);
+        }
+        final byte[] rest = new byte[message.capacity() - offset];
+        message.getBytes(offset, rest);
+        final Epoch first = parse(rest);
+        first.requireFirst();
+        if (!first.founder().equals(founder)) {
+            throw new IllegalArgumentException("the first epoch has another founder");
+        }
+        return first;
     }
 
     /** Returns how often the ledger was recovered before this epoch, or with it. */

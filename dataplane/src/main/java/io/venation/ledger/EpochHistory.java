@@ -57,7 +57,18 @@ public final class EpochHistory {
      * @param signatures checks the signatures of a certificate; {@link Certificate#isValid} outside simulations.
      */
     public EpochHistory(final Digest founder, final Digest nonce, final Predicate<Certificate> signatures) {
-        this(nonce, network(founder, nonce), 0, signatures, List.of(new Epoch(1, 0, List.of(founder))), List.of());
+        this(Epoch.ofFounder(founder), nonce, signatures);
+    }
+
+    /**
+     * Starts with the first epoch of a ledger. That of a named ledger can have several members.
+     *
+     * @param first      has the number 1.
+     * @param nonce      as above.
+     * @param signatures as above.
+     */
+    public EpochHistory(final Epoch first, final Digest nonce, final Predicate<Certificate> signatures) {
+        this(nonce, network(first, nonce), 0, signatures, List.of(first), List.of());
     }
 
     private EpochHistory(
@@ -88,21 +99,21 @@ public final class EpochHistory {
         return new EpochHistory(null, network, lastRecovery, signatures, List.of(members), List.of());
     }
 
-    static Digest network(final Digest founder, final Digest nonce) {
+    static Digest network(final Epoch first, final Digest nonce) {
         final byte[] founding = new byte[PREFIX.length + 2 * DIGEST_LENGTH];
         System.arraycopy(PREFIX, 0, founding, 0, PREFIX.length);
-        founder.write(founding, PREFIX.length);
+        first.founder().write(founding, PREFIX.length);
         nonce.write(founding, PREFIX.length + DIGEST_LENGTH);
-        return Digest.of(founding);
+        return Digest.of(first.appendTo(founding));
     }
 
-    /** Returns the id of the network. */
+    /** Returns the id of the network, or that of a named ledger. */
     public Digest network() {
         return network;
     }
 
     /** Returns the random bytes of the founding. */
-    Digest nonce() {
+    public Digest nonce() {
         return nonce;
     }
 

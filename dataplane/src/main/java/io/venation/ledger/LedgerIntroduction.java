@@ -11,11 +11,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * A command that tells a ledger the members of another one.
  *
- * @param founder of the other ledger.
- * @param nonce   of the other ledger. Its id is a hash of founder and nonce.
- * @param proof   that has changed its members, as an encoded {@link CommitReceipt}. Empty for the founder alone.
+ * @param first   epoch of the other ledger.
+ * @param nonce   of the other ledger. Its id is a hash of the epoch and the nonce.
+ * @param proof   that has changed its members, as an encoded {@link CommitReceipt}. Empty for the first members.
  */
-record LedgerIntroduction(Digest founder, Digest nonce, byte[] proof) {
+record LedgerIntroduction(Epoch first, Digest nonce, byte[] proof) {
     /** Returns whether a command is an introduction. */
     static boolean isIntroduction(final byte first) {
         return first == TransactionStep.INTRODUCE.value();
@@ -26,16 +26,17 @@ record LedgerIntroduction(Digest founder, Digest nonce, byte[] proof) {
                 [LedgerIntroductionEncoder.BLOCK_LENGTH + LedgerIntroductionEncoder.proofHeaderLength() + proof.length];
         final LedgerIntroductionEncoder encoder =
                 new LedgerIntroductionEncoder().wrap(new UnsafeBuffer(bytes), 0).step(TransactionStep.INTRODUCE);
-        NodeTypes.put(encoder.founder(), founder);
+        NodeTypes.put(encoder.founder(), first.founder());
         NodeTypes.put(encoder.nonce(), nonce);
         encoder.putProof(proof, 0, proof.length);
-        return bytes;
+        return first.appendTo(bytes);
     }
 
     /**
      * Decodes a command.
      *
      * @throws IndexOutOfBoundsException if it is cut off.
+     * @throws IllegalArgumentException if the first epoch is malformed.
      */
     static LedgerIntroduction parse(final DirectBuffer bytes) {
         final LedgerIntroductionDecoder decoder = new LedgerIntroductionDecoder()
@@ -44,6 +45,6 @@ record LedgerIntroduction(Digest founder, Digest nonce, byte[] proof) {
         final Digest nonce = NodeTypes.digest(decoder.nonce());
         final byte[] proof = new byte[decoder.proofLength()];
         decoder.getProof(proof, 0, proof.length);
-        return new LedgerIntroduction(founder, nonce, proof);
+        return new LedgerIntroduction(Epoch.parseAppended(founder, bytes, decoder.limit()), nonce, proof);
     }
 }

@@ -1,7 +1,6 @@
 package io.venation.ledger;
 
 import io.venation.ledger.TransactionTable.Participant;
-import io.venation.node.Host;
 import io.venation.receipt.Digest;
 import java.util.HashSet;
 import java.util.Map;
@@ -12,12 +11,11 @@ import java.util.function.Supplier;
  * Ends the transactions of clients that have stopped. Any node can do this for a ledger. It looks for locks once a second, and ends those
  * that it has seen before.
  *
- * <p>One thread, that of the host.
+ * <p>One thread, that of the client.
  */
 public final class OldLocks {
     private static final long INTERVAL_MS = 1_000;
 
-    private final Host host;
     private final TransactionClient client;
     private final Digest ledger;
     private final Supplier<CertifiedMap> latest;
@@ -27,14 +25,11 @@ public final class OldLocks {
     /**
      * Creates an object that does nothing before {@link #start}.
      *
-     * @param host   provides the timers.
      * @param client has the ledger, and the others with which it has transactions.
      * @param ledger its id.
      * @param latest returns the latest certified map of the ledger, or null if there is none yet.
      */
-    public OldLocks(
-            final Host host, final TransactionClient client, final Digest ledger, final Supplier<CertifiedMap> latest) {
-        this.host = host;
+    public OldLocks(final TransactionClient client, final Digest ledger, final Supplier<CertifiedMap> latest) {
         this.client = client;
         this.ledger = ledger;
         this.latest = latest;
@@ -42,7 +37,7 @@ public final class OldLocks {
 
     /** Begins to look for locks. */
     public void start() {
-        host.after(INTERVAL_MS, this::start);
+        client.after(INTERVAL_MS, this::start);
         final CertifiedMap map = latest.get();
         if (map == null) {
             return;

@@ -8,7 +8,6 @@ import io.venation.receipt.ReceiptLayout;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -111,10 +110,11 @@ final class OtherLedgers {
      * @return the first epoch with the members that are known now.
      */
     long introduce(final LedgerIntroduction introduction) {
-        final Digest ledger = EpochHistory.network(introduction.founder(), introduction.nonce());
+        final Digest ledger = EpochHistory.network(introduction.first(), introduction.nonce());
         if (!others.containsKey(ledger)) {
-            final Epoch first = new Epoch(1, 0, List.of(introduction.founder()));
-            put(ledger, new Other(EpochHistory.since(ledger, first, 0, this::isSigned), 0, Long.MIN_VALUE));
+            put(
+                    ledger,
+                    new Other(EpochHistory.since(ledger, introduction.first(), 0, this::isSigned), 0, Long.MIN_VALUE));
         }
         final Other known = others.get(ledger);
         if (introduction.proof().length > 0) {

@@ -164,6 +164,7 @@ public class ReplicatedStateMachine {
         plans = new EpochPlans(epoch);
         frame = new LogFrame(kernels);
         writer = new TreeWriter(store, TreeSalt.OPEN, ValueForm.TYPED);
+        application.onEpoch(epoch);
         if (epoch.number() == 1) {
             isStarted = true;
         }

@@ -15,6 +15,13 @@ public interface StateMachine {
     int RESULT_LIMIT = 960;
 
     /**
+     * Receives the members that order the commands for this object. The ledger calls this method once, before all others.
+     *
+     * @param epoch with these members. Each epoch has an object of its own.
+     */
+    default void onEpoch(final Epoch epoch) {}
+
+    /**
      * Applies a command.
      *
      * @param logTimeMs time of the ledger in ms since 1970. It never goes back.

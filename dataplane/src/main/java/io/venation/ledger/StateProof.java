@@ -15,14 +15,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Proves a state of the ledger, and its members, to anyone who knows the id of the network. Immutable.
  *
- * @param founder     first member of the ledger.
+ * @param first       epoch of the ledger.
  * @param nonce       of the network.
  * @param changes     {@link EpochHistory#changes} of the members up to this state.
  * @param state       of the ledger.
  * @param certificate signatures of enough members.
  */
 public record StateProof(
-        Digest founder, Digest nonce, List<EpochProof> changes, LedgerState state, Certificate certificate) {
+        Epoch first, Digest nonce, List<EpochProof> changes, LedgerState state, Certificate certificate) {
     /** Copies the list. */
     public StateProof {
         changes = List.copyOf(changes);
@@ -35,7 +35,7 @@ public record StateProof(
      * @throws IllegalArgumentException if it proves nothing. The message is one line for the user.
      */
     public EpochHistory check() {
-        EpochHistory history = new EpochHistory(founder, nonce, Certificate::isValid);
+        EpochHistory history = new EpochHistory(first, nonce, Certificate::isValid);
         for (final EpochProof change : changes) {
             history = history.with(change);
         }
@@ -49,7 +49,7 @@ public record StateProof(
     public byte[] toBytes() {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         final StateProofEncoder encoder = new StateProofEncoder().wrap(buffer, 0);
-        NodeTypes.put(encoder.founder(), founder);
+        NodeTypes.put(encoder.founder(), first.founder());
         NodeTypes.put(encoder.nonce(), nonce);
         state.write(encoder.state());
         final StateProofEncoder.SignaturesEncoder signatures =
@@ -60,7 +60,7 @@ public record StateProof(
             final byte[] proof = change.toBytes();
             group.next().putProof(proof, 0, proof.length);
         }
-        return Arrays.copyOf(buffer.byteArray(), encoder.limit());
+        return first.appendTo(Arrays.copyOf(buffer.byteArray(), encoder.limit()));
     }
 
     /**
@@ -88,8 +88,9 @@ public record StateProof(
                 entry.getProof(proof, 0, proof.length);
                 changes.add(EpochProof.parse(proof));
             }
-            final Digest network = new EpochHistory(founder, nonce, Certificate::isValid).network();
-            return new StateProof(founder, nonce, changes, state, new Certificate(state.statement(network), votes));
+            final Epoch first = Epoch.parseAppended(founder, decoder.buffer(), decoder.limit());
+            final Digest network = EpochHistory.network(first, nonce);
+            return new StateProof(first, nonce, changes, state, new Certificate(state.statement(network), votes));
         } catch (final IndexOutOfBoundsException e) {
             throw new IllegalArgumentException("the proof is cut off", e);
         }

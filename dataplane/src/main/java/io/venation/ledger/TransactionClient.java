@@ -1,6 +1,7 @@
 package io.venation.ledger;
 
 import io.venation.codec.ledger.TransactionStatus;
+import io.venation.codec.ledger.TransactionStep;
 import io.venation.ledger.TransactionTable.Participant;
 import io.venation.node.Host;
 import io.venation.receipt.Digest;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SequencedCollection;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -15,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Gives transactions access to ledgers. Their members must keep a {@link TransactionMap}.
  *
- * <p>One thread, that of the host. The outcomes of the ledgers must arrive on it too.
+ * <p>All work happens on the thread of its {@link Environment}. If that has a thread of its own, any thread can call the public methods.
  */
 public final class TransactionClient {
     /** Time between the start of a transaction and its deadlines. */
@@ -25,34 +27,87 @@ public final class TransactionClient {
 
     private static final byte[] NO_PROOF = {};
 
+    /** Provides the thread of a client, the time and the randomness. */
+    public interface Environment {
+        /** Returns the time in ms since 1970. It can be wrong. */
+        long clockMs();
+
+        /** Returns the generator of the ids of transactions. */
+        RandomGenerator random();
+
+        /** Runs an action on the thread after a time in ms. */
+        void after(long delayMs, Runnable action);
+
+        /** Runs an action on the thread, at once or soon. */
+        void execute(Runnable action);
+    }
+
+    /** Uses the thread of a host, on which all calls happen. */
+    private record OfHost(Host host) implements Environment {
+        @Override
+        public long clockMs() {
+            return host.clockMs();
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return host.random();
+        }
+
+        @Override
+        public void after(final long delayMs, final Runnable action) {
+            host.after(delayMs, action);
+        }
+
+        @Override
+        public void execute(final Runnable action) {
+            action.run();
+        }
+    }
+
     private static final class Access {
         private final Ledger ledger;
         private final Supplier<EpochHistory> history;
+        private final Predicate<Digest> homes;
         /** Time of the ledger without that of this node; null before the first answer. */
         private Long offsetMs;
 
-        Access(final Ledger ledger, final Supplier<EpochHistory> history) {
+        private volatile boolean isRemoved;
+
+        Access(final Ledger ledger, final Supplier<EpochHistory> history, final Predicate<Digest> homes) {
+            this.homes = homes;
             this.ledger = ledger;
             this.history = history;
         }
     }
 
-    private final Host host;
+    private final Environment environment;
     private final long lifeMs;
-    private final Map<Digest, Access> ledgers = new HashMap<>();
+    /** Each change replaces the map. */
+    private volatile Map<Digest, Access> ledgers = Map.of();
 
     /**
      * Creates a client without ledgers.
      *
-     * @param host provides the time, the randomness and the timers.
+     * @param host provides the time, the randomness and the timers. All calls and all outcomes of the ledgers must be on its thread.
      */
     public TransactionClient(final Host host) {
         this(host, LIFE_MS);
     }
 
+    /**
+     * Creates a client without ledgers, outside of a protocol.
+     *
+     * @param environment runs the client.
+     */
+    public TransactionClient(final Environment environment) {
+        this.environment = environment;
+        lifeMs = LIFE_MS;
+    }
+
     /** Creates a client whose transactions have other deadlines. */
     TransactionClient(final Host host, final long lifeMs) {
-        this.host = host;
+        environment = new OfHost(host);
         this.lifeMs = lifeMs;
     }
 
@@ -64,26 +119,62 @@ public final class TransactionClient {
      * @return the id of the ledger.
      */
     public Digest add(final Ledger ledger, final Supplier<EpochHistory> history) {
+        return add(ledger, history, home -> true);
+    }
+
+    /**
+     * Does the same for a ledger that accepts only some others as the home of a transaction. One thread at a time can add ledgers.
+     *
+     * @param homes accepts the ids of these ledgers, see {@link TransactionMap}.
+     */
+    public Digest add(final Ledger ledger, final Supplier<EpochHistory> history, final Predicate<Digest> homes) {
         final Digest id = history.get().network();
-        ledgers.put(id, new Access(ledger, history));
+        final Map<Digest, Access> more = new HashMap<>(ledgers);
+        more.put(id, new Access(ledger, history, homes));
+        ledgers = more;
         return id;
     }
 
+    /** Returns the first ledger of a transaction that all its others accept as the home. */
+    Digest home(final SequencedCollection<Digest> used) {
+        return used.stream()
+                .filter(home -> used.stream()
+                        .allMatch(other ->
+                                other.equals(home) || ledgers.get(other).homes.test(home)))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalArgumentException("ledgers=" + used + ": none of them may decide for all others"));
+    }
+
+    void execute(final Runnable action) {
+        environment.execute(action);
+    }
+
+    /**
+     * Refuses new transactions with a ledger that no longer exists. Those that have begun get no outcome.
+     *
+     * @param ledger from {@link #add}.
+     */
+    public void remove(final Digest ledger) {
+        ledgers.get(ledger).isRemoved = true;
+    }
+
     boolean has(final Digest ledger) {
-        return ledgers.containsKey(ledger);
+        final Access access = ledgers.get(ledger);
+        return access != null && !access.isRemoved;
     }
 
     RandomGenerator random() {
-        return host.random();
+        return environment.random();
     }
 
     void after(final long delayMs, final Runnable action) {
-        host.after(delayMs, action);
+        environment.after(delayMs, action);
     }
 
     /** Returns a deadline for a new transaction, by the time of a ledger. */
     long deadlineMs(final Digest ledger) {
-        return host.clockMs() + ledgers.get(ledger).offsetMs + lifeMs;
+        return environment.clockMs() + ledgers.get(ledger).offsetMs + lifeMs;
     }
 
     /**
@@ -91,21 +182,28 @@ public final class TransactionClient {
      *
      * @param ledger  its id.
      * @param command encoded {@link TransactionCommand} or {@link LedgerIntroduction}.
-     * @param then    receives the result with its receipt.
+     * @param then    receives the result with its receipt. Nobody needs that of {@code RESOLVE}, so it can be null.
      */
     void submit(final Digest ledger, final byte[] command, final BiConsumer<TransactionResult, CommitReceipt> then) {
         final Access access = ledgers.get(ledger);
-        final long position = access.ledger.submit(new UnsafeBuffer(command), 0, command.length, true, outcome -> {
-            final TransactionResult result = TransactionResult.parse(outcome.result());
-            if (outcome.equals(Outcome.UNKNOWN)) {
-                submit(ledger, command, then);
-            } else if (result == null) {
-                throw new IllegalStateException("ledger=" + ledger + ": its members keep no map for transactions");
-            } else {
-                access.offsetMs = result.logTimeMs() - host.clockMs();
-                then.accept(result, outcome.receipt());
-            }
-        });
+        final boolean withReceipt = command[0] != TransactionStep.RESOLVE.value();
+        final long position = access.ledger.submit(
+                new UnsafeBuffer(command),
+                0,
+                command.length,
+                withReceipt,
+                outcome -> execute(() -> {
+                    final TransactionResult result = TransactionResult.parse(outcome.result());
+                    if (outcome.equals(Outcome.UNKNOWN)) {
+                        submit(ledger, command, then);
+                    } else if (result == null) {
+                        throw new IllegalStateException(
+                                "ledger=" + ledger + ": its members keep no map for transactions");
+                    } else {
+                        access.offsetMs = result.logTimeMs() - environment.clockMs();
+                        then.accept(result, outcome.receipt());
+                    }
+                }));
         if (position == Ledger.BACK_PRESSURED) {
             after(PAUSE_MS, () -> submit(ledger, command, then));
         }
@@ -128,18 +226,20 @@ public final class TransactionClient {
             final long known,
             final byte[] proof,
             final Runnable then) {
-        final Digest founder = history.epochs().getFirst().members().getFirst();
-        submit(ledger, new LedgerIntroduction(founder, history.nonce(), proof).toBytes(), (result, receipt) -> {
-            final EpochProof next = history.proofs().stream()
-                    .filter(change -> change.next().number() > result.epoch() && history.isChange(change))
-                    .findFirst()
-                    .orElse(null);
-            if (next == null || result.epoch() == known) { // it knows all changes, or refuses this one
-                then.run();
-            } else {
-                introduce(history, ledger, result.epoch(), next.toBytes(), then);
-            }
-        });
+        submit(
+                ledger,
+                new LedgerIntroduction(history.epochs().getFirst(), history.nonce(), proof).toBytes(),
+                (result, receipt) -> {
+                    final EpochProof next = history.proofs().stream()
+                            .filter(change -> change.next().number() > result.epoch() && history.isChange(change))
+                            .findFirst()
+                            .orElse(null);
+                    if (next == null || result.epoch() == known) { // it knows all changes, or refuses this one
+                        then.run();
+                    } else {
+                        introduce(history, ledger, result.epoch(), next.toBytes(), then);
+                    }
+                });
     }
 
     /** Learns the times of ledgers that this client has not used before, and tells them each other's members. */
@@ -153,6 +253,33 @@ public final class TransactionClient {
                                 ledger,
                                 () -> meet(used, then)),
                         then);
+    }
+
+    /**
+     * Ends the transactions that have locked keys. Aborts those that are not decided yet.
+     *
+     * @param ledger   its id.
+     * @param map      of a state of the ledger. The calling thread reads it.
+     * @param key      the key, or the start of the keys.
+     * @param isPrefix whether it is the start.
+     * @param then     runs when the ledger no longer has these locks.
+     * @return false if the map has no such lock. Then nothing runs.
+     */
+    public boolean endLocks(
+            final Digest ledger,
+            final CertifiedMap map,
+            final byte[] key,
+            final boolean isPrefix,
+            final Runnable then) {
+        final Map<TransactionId, Participant> locks = TransactionTable.prepared(map, key, isPrefix);
+        final int[] openCount = {locks.size()};
+        locks.forEach((id, home) -> execute(() -> end(new Participant(ledger, id), home, () -> {
+            openCount[0]--;
+            if (openCount[0] == 0) {
+                then.run();
+            }
+        })));
+        return !locks.isEmpty();
     }
 
     /**

@@ -40,7 +40,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public class TransactionMap implements StateMachine {
     private final Digest ledger;
-    private final Set<Digest> partners;
+    private final Set<Digest> homes;
     private final OrderedMap map;
     private final TransactionTable transactions;
     private final OtherLedgers others;
@@ -50,18 +50,18 @@ public class TransactionMap implements StateMachine {
      *
      * @param store      receives the nodes of the map.
      * @param ledger     id of this ledger: {@link EpochHistory#network}.
-     * @param partners   ids of the other ledgers that may take part in transactions. All members need the same set, which cannot
-     *                   change later. A hostile client could otherwise name a home that never answers, and lock keys for ever.
+     * @param homes      ids of the other ledgers that may decide a transaction with locks in this one. All members need the same set,
+     *                   which cannot change later. A hostile client could otherwise name a home that never answers, and lock keys for ever.
      * @param signatures checks the signatures of a certificate; {@link Certificate#isValid} outside simulations.
      */
     @SuppressWarnings("this-escape") // the map tests keys only when it applies commands
     public TransactionMap(
             final FrameStore store,
             final Digest ledger,
-            final Set<Digest> partners,
+            final Set<Digest> homes,
             final Predicate<Certificate> signatures) {
         this.ledger = ledger;
-        this.partners = Set.copyOf(partners);
+        this.homes = Set.copyOf(homes);
         map = new OrderedMap(store, true, this::isLocked);
         transactions = new TransactionTable(map);
         others = new OtherLedgers(map, signatures);
@@ -110,7 +110,9 @@ public class TransactionMap implements StateMachine {
         final TransactionStatus known = known(command.step(), command.id(), logTimeMs);
         return switch (command.step()) {
             case PREPARE ->
-                !isPart(plan, command) || isHome(plan)
+                !isPart(plan, command)
+                                || isHome(plan)
+                                || !homes.contains(plan.parts().getFirst().ledger())
                         ? TransactionStatus.REFUSED
                         : known == null ? prepare(plan, command) : known;
             case COMMIT ->
@@ -137,8 +139,6 @@ public class TransactionMap implements StateMachine {
         return plan != null
                 && plan.isValid()
                 && plan.parts().stream()
-                        .allMatch(part -> part.ledger().equals(ledger) || partners.contains(part.ledger()))
-                && plan.parts().stream()
                         .anyMatch(part -> part.ledger().equals(ledger)
                                 && part.commands().equals(TransactionPlan.Part.hash(command.commands()))
                                 && plan.id(part).equals(command.id()));
@@ -159,10 +159,15 @@ public class TransactionMap implements StateMachine {
         final TransactionStatus status = check(changes);
         if (status == TransactionStatus.PREPARED) {
             final TransactionPlan.Part home = plan.parts().getFirst();
-            transactions.prepare(command.id(), new Participant(home.ledger(), plan.id(home)), changes);
+            transactions.prepare(command.id(), new Participant(home.ledger(), plan.id(home)), locked(changes));
             return status;
         }
         return status == TransactionStatus.REFUSED ? status : end(command.id(), status, List.of());
+    }
+
+    /** Returns the changes whose keys need locks: all of them, also those that only check a value. */
+    List<OrderedMap.Change> locked(final List<OrderedMap.Change> changes) {
+        return changes;
     }
 
     private List<OrderedMap.Change> changes(final TransactionCommand command) {

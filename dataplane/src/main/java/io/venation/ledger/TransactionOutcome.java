@@ -5,8 +5,9 @@ package io.venation.ledger;
  *
  * @param kind    what has happened.
  * @param receipt of the decision. It proves the outcome to anyone, except if the kind is {@link Kind#UNKNOWN}.
+ * @param attemptCount 1, or more if other transactions had locked the keys.
  */
-public record TransactionOutcome(Kind kind, CommitReceipt receipt) {
+public record TransactionOutcome(Kind kind, CommitReceipt receipt, int attemptCount) {
     /** Kinds of outcomes. */
     public enum Kind {
         /** All changes have happened. */

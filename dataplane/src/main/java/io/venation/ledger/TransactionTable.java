@@ -110,11 +110,20 @@ final class TransactionTable {
 
     /** Returns the prepared transactions of a ledger, with their homes. */
     static Map<TransactionId, Participant> prepared(final CertifiedMap map) {
-        final Map<TransactionId, Participant> found = new TreeMap<>();
-        map.scan(key(LOCK), (key, value) -> {
-            final TransactionId id = TransactionId.parse(value);
-            found.put(id, home(map, id));
+        return prepared(map, new byte[0], true);
+    }
+
+    /** Returns those that have locked a key, or any key with a prefix. */
+    static Map<TransactionId, Participant> prepared(
+            final CertifiedMap map, final byte[] wanted, final boolean isPrefix) {
+        final List<TransactionId> ids = new ArrayList<>();
+        map.scan(key(LOCK, wanted), (key, value) -> {
+            if (isPrefix || key.length == PREFIX_LENGTH + wanted.length) {
+                ids.add(TransactionId.parse(value));
+            }
         });
+        final Map<TransactionId, Participant> found = new TreeMap<>();
+        ids.forEach(id -> found.put(id, home(map, id)));
         return found;
     }
 

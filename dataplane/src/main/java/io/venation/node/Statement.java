@@ -78,7 +78,9 @@ public record Statement(Digest network, long epoch, Kind kind, Digest slot, Dige
          */
         TIMEOUT(false),
         /** The node submits a frame of commands to such a ledger. The slot identifies the epoch, and the value is a hash of the frame. */
-        COMMANDS(false);
+        COMMANDS(false),
+        /** The node, a member of the main ledger, creates a named ledger. Slot and value are hashes of its name and its first epoch. */
+        CREATION(false);
 
         private final boolean isExclusive;
 
@@ -100,7 +102,7 @@ public record Statement(Digest network, long epoch, Kind kind, Digest slot, Dige
      *    16   32  network
      *    48    8  epoch, little-endian
      *    56    1  kind: 1 MEMBER, 2 BROADCAST, 3 HOP, 4 DELIVERY, 5 REMOVAL, 6 LEDGER, 7 CANDIDATE, 8 CLOSE, 9 RECOVERY,
-     *                   10 STORAGE, 11 NAME, 12 VOTE, 13 TIMEOUT, 14 COMMANDS
+     *                   10 STORAGE, 11 NAME, 12 VOTE, 13 TIMEOUT, 14 COMMANDS, 15 CREATION
      *    57   32  slot
      *    89   32  value
      * </pre>

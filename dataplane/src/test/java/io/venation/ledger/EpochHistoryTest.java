@@ -100,7 +100,7 @@ final class EpochHistoryTest {
         }
         final LedgerState state = member.machine.state();
         final StateProof proof = new StateProof(
-                founder.id,
+                Epoch.ofFounder(founder.id),
                 TestMember.NONCE,
                 latest.changes(state),
                 state,
@@ -108,8 +108,8 @@ final class EpochHistoryTest {
         assertEquals(3, proof.changes().size());
         final EpochHistory checked = StateProof.parse(proof.toBytes()).check();
         assertEquals(List.of(third.id), checked.signers(state).members());
-        final StateProof longer =
-                new StateProof(founder.id, TestMember.NONCE, latest.proofs(), state, proof.certificate());
+        final StateProof longer = new StateProof(
+                Epoch.ofFounder(founder.id), TestMember.NONCE, latest.proofs(), state, proof.certificate());
         assertThrows(IllegalArgumentException.class, longer::check);
     }
 
@@ -170,7 +170,7 @@ final class EpochHistoryTest {
         assertTrue(isValid(history, state, third, fourth));
         assertFalse(isValid(history, state, founder, second));
         final StateProof proof = new StateProof(
-                founder.id,
+                Epoch.ofFounder(founder.id),
                 TestMember.NONCE,
                 history.changes(state),
                 state,

@@ -57,7 +57,7 @@ final class LedgerExampleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"VoteCounter, machine", "LedgerExampleTest, world", "TransactionExampleTest, transfer"})
+    @CsvSource({"VoteCounter, machine", "LedgerExampleTest, world"})
     void shouldShowTheExampleThatCompiles(final String name, final String part) throws Exception {
         final String source = Files.readString(MODULE.resolve("src/test/java/io/venation/ledger/" + name + ".java"));
         final String compiled = source.substring(

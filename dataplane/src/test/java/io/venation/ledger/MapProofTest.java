@@ -39,7 +39,7 @@ final class MapProofTest {
         final LedgerState state = member.machine.state();
         final Statement statement = state.statement(member.history().network());
         return new StateProof(
-                member.id,
+                Epoch.ofFounder(member.id),
                 TestMember.NONCE,
                 List.of(),
                 state,
@@ -97,7 +97,7 @@ final class MapProofTest {
     void shouldRefuseAStateThatNoMajorityHasSigned() {
         final StateProof state = state(1);
         final StateProof unsigned = new StateProof(
-                state.founder(),
+                state.first(),
                 state.nonce(),
                 List.of(),
                 state.state(),

@@ -7,6 +7,7 @@ import io.venation.node.Certificate;
 import io.venation.receipt.Digest;
 import io.venation.sim.PlantedBug;
 import io.venation.store.RootedStore;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -53,7 +54,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         OVERWRITES_A_DECISION(
-                9,
+                1,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -87,8 +88,19 @@ final class PlantedTransactionBugsTest {
                                 return !isPut && super.isLocked(key);
                             }
                         })),
+        LOCKS_NO_READS(
+                0,
+                () -> with((store, ledger, partners, signatures) ->
+                        new TransactionMap(store, ledger, partners, signatures) {
+                            @Override
+                            List<OrderedMap.Change> locked(final List<OrderedMap.Change> changes) {
+                                return changes.stream()
+                                        .filter(change -> !Arrays.equals(change.value(), change.expected()))
+                                        .toList();
+                            }
+                        })),
         FORGETS_A_DECISION_TOO_EARLY(
-                7,
+                8,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -96,7 +108,7 @@ final class PlantedTransactionBugsTest {
                                 return List.of();
                             }
                         })),
-        SHOWS_FORGOTTEN_AS_AN_ABORT(0, () -> new BankScenario() {
+        SHOWS_FORGOTTEN_AS_AN_ABORT(43, () -> new BankScenario() {
             @Override
             TransactionOutcome.Kind concluded(final TransactionOutcome outcome) {
                 return outcome.kind() == TransactionOutcome.Kind.UNKNOWN

@@ -9,7 +9,7 @@ import java.net.InetSocketAddress;
  * destinations, which Aeron Cluster opens. The name of a node stands for its address there, for example in {@code
  * aeron:udp?endpoint=NODE:1}. So Aeron can pass on a channel, the driver knows which keys to use, and a node can move.
  *
- * <p>Ports 1 to 9 of a node are the port of its address and the eight after it. Other numbers are ports of the system.
+ * <p>Ports 1 to 99 of a node are the port of its address and the 98 after it. Other numbers are ports of the system.
  *
  * <p>The channels of {@link ChannelKeys} have addresses, and keys of their own. Any thread calls these methods.
  */

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /** Finds the addresses of nodes in channels. Each address keeps the name of its node, so the endpoints can find its keys. */
 final class NodeResolver extends DefaultNameResolver {
-    private static final Pattern NODE_PORT = Pattern.compile("(.+):([1-9])");
+    private static final Pattern NODE_PORT = Pattern.compile("(.+):([1-9][0-9]?)");
 
     private final ChannelNodes nodes;
 

@@ -3,16 +3,13 @@ package io.venation.cli;
 import io.venation.cli.MapHistory.Event;
 import io.venation.host.NodeClient;
 import io.venation.ledger.CertifiedMap;
-import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerState;
 import io.venation.ledger.MapProof;
 import io.venation.ledger.ReplicatedStateMachine;
 import io.venation.ledger.StateProof;
-import io.venation.security.NodeId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,10 +17,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.agrona.IoUtil;
 
 /**
  * Injects faults into the nodes of {@code venation try ledger} while a client at each node writes. Checks afterwards that no
@@ -32,29 +26,16 @@ import org.agrona.IoUtil;
  */
 final class LedgerAudit {
     private static final int ANSWERS_PER_FAULT = 20;
-    /** Random numbers from here on change neither the members nor their disks. */
-    private static final int FIRST_KILL = 15;
-
-    private static final long SHORTEST_STOP_MS = 1_000;
-    private static final long LONGEST_STOP_MS = 15_000;
 
     private final LedgerTrial trial;
     private final Random random;
+    private final LedgerFaults faults;
     private final LedgerWriter.Work work = new LedgerWriter.Work();
-    /** By stopped node: when it continues. */
-    private final Map<TriedNode, Long> continueNs = new HashMap<>();
-
-    /** When the current cut ends; 0 if there is none. */
-    private long healNs;
-
-    /** Whether the last change of the members has succeeded. Incomplete while it runs. */
-    private CompletableFuture<Boolean> change = CompletableFuture.completedFuture(true);
-    /** Whether a member has lost its log since the last change. If a majority loses it, the ledger is lost. */
-    private boolean isLogLost;
 
     LedgerAudit(final LedgerTrial trial, final long seed) {
         this.trial = trial;
         random = new Random(seed);
+        faults = new LedgerFaults(trial, random, null);
     }
 
     int commandCount() {
@@ -73,14 +54,14 @@ final class LedgerAudit {
             while (System.nanoTime() - startNs < duration.toNanos()) {
                 trial.letClientsWork(random, work::answerCount, ANSWERS_PER_FAULT);
                 trial.requireAlive();
-                disturb();
+                faults.disturb();
             }
             work.end();
             trial.heal();
             trial.restartAll();
             trial.await(
                     "all clients have an answer",
-                    () -> change.isDone() && threads.stream().noneMatch(Thread::isAlive));
+                    () -> !faults.isChanging() && threads.stream().noneMatch(Thread::isAlive));
             final List<Event> events = new ArrayList<>();
             writers.forEach(writer -> events.addAll(writer.events()));
             return check(events);
@@ -89,100 +70,6 @@ final class LedgerAudit {
             return e.getMessage();
         } finally {
             work.end();
-        }
-    }
-
-    /** Injects a fault, or ends one. */
-    private void disturb() throws IOException {
-        for (final TriedNode node : List.copyOf(continueNs.keySet())) {
-            if (continueNs.get(node) - System.nanoTime() <= 0) {
-                continueNs.remove(node);
-                trial.pause(node, false);
-            }
-        }
-        if (healNs != 0 && healNs - System.nanoTime() <= 0) {
-            healNs = 0;
-            trial.heal();
-        }
-        for (final TriedNode node : trial.nodes()) {
-            if (!node.isRunning() && !node.isStopped() && random.nextBoolean()) {
-                trial.restart(node);
-            }
-        }
-        final List<TriedNode> running = trial.running();
-        if (running.isEmpty()) {
-            return;
-        }
-        final TriedNode node = running.get(random.nextInt(running.size()));
-        final int fault = random.nextInt(trial.trust() == Epoch.Trust.MEMBERS ? 0 : FIRST_KILL, 32);
-        if (fault == 0) {
-            running.forEach(this::kill);
-        } else if (fault < 11) {
-            changeMembers();
-        } else if (running.size() < trial.nodes().size() || healNs != 0) {
-            return; // most of the time, a majority of the members runs
-        } else if (fault < FIRST_KILL) {
-            loseLog(node);
-        } else if (fault < 21) {
-            kill(node);
-        } else if (fault < 27) {
-            trial.pause(node, true);
-            continueNs.put(node, endNs());
-        } else {
-            trial.cut(random);
-            healNs = endNs();
-        }
-    }
-
-    /** Returns when a stop or a cut ends that begins now. */
-    private long endNs() {
-        return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(random.nextLong(SHORTEST_STOP_MS, LONGEST_STOP_MS));
-    }
-
-    private void kill(final TriedNode node) {
-        trial.killNow(node);
-        trial.print("node " + node.number() + " is killed");
-    }
-
-    /** Deletes the ledger of a node. If a majority of the members lost their logs, the ledger would be lost. */
-    private void loseLog(final TriedNode node) throws IOException {
-        if (!isLogLost && change.isDone() && change.join()) {
-            isLogLost = true;
-            trial.killNow(node);
-            IoUtil.delete(node.directory().path().resolve("ledger").toFile(), true);
-            trial.print("node " + node.number() + " has lost its ledger");
-            trial.restart(node);
-        }
-    }
-
-    private void changeMembers() throws IOException {
-        if (!change.isDone()) {
-            return;
-        }
-        final List<TriedNode> nodes = new ArrayList<>(trial.nodes());
-        Collections.shuffle(nodes, random);
-        final List<TriedNode> next = nodes.subList(0, LedgerTrial.MEMBER_COUNT);
-        trial.countFault();
-        trial.print(
-                "the members change to " + next.stream().map(TriedNode::number).toList());
-        isLogLost = false;
-        final List<NodeId> ids = new ArrayList<>();
-        for (final TriedNode node : next) {
-            ids.add(LedgerTrial.id(node));
-        }
-        change = new CompletableFuture<>();
-        final CompletableFuture<Boolean> result = change;
-        Thread.startVirtualThread(() -> result.complete(nodes.stream().anyMatch(node -> changeMembers(node, ids))));
-    }
-
-    /** Changes the members, if a node runs and is a member. */
-    private static boolean changeMembers(final TriedNode node, final List<NodeId> next) {
-        try (NodeClient client = node.connect()) {
-            client.state(true); // so that the node knows the current members
-            client.replaceMembers(next, Epoch.Trust.MEMBERS);
-            return true;
-        } catch (final IOException e) {
-            return false;
         }
     }
 

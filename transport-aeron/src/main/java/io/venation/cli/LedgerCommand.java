@@ -17,7 +17,9 @@ import picocli.CommandLine.Spec;
             LedgerWatchCommand.class,
             LedgerConflictsCommand.class,
             LedgerMembersCommand.class,
-            LedgerRecoverCommand.class
+            LedgerRecoverCommand.class,
+            LedgerCreateCommand.class,
+            LedgerListCommand.class
         },
         footer = {
             "",
@@ -26,7 +28,9 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  venation ledger put colour green",
             "  venation ledger get colour --proof colour.proof",
-            "  venation ledger members"
+            "  venation ledger members",
+            "  venation ledger create paris 10.0.0.1:40920 10.0.0.2:40920 10.0.0.3:40920",
+            "  venation ledger put account/7 100 --ledger paris"
         })
 public final class LedgerCommand implements VenationCommand {
     @Spec

@@ -36,7 +36,7 @@ final class LedgerConflictsCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private RunningNodeOption node;
+    private LedgerOption node;
 
     @Option(
             names = "--take",
@@ -70,7 +70,7 @@ final class LedgerConflictsCommand implements Callable<Integer> {
         if (found.size() != 1) {
             throw new CommandFailure(taken + ": "
                     + (found.isEmpty() ? "has no conflict" : "has " + found.size() + " conflicts, so name an entry")
-                    + ". List them: venation ledger conflicts");
+                    + ". List them: venation ledger conflicts" + node.arguments());
         }
         return found.getFirst();
     }
@@ -88,11 +88,11 @@ final class LedgerConflictsCommand implements Callable<Integer> {
             command = OrderedMap.putIfValue(key, conflict.value(), current);
         }
         final boolean isGone = conflict.value() == null && current == null;
-        if (!isGone && client.submit(command).outcome().result()[0] != OrderedMap.DONE) {
+        if (!isGone && LedgerText.submit(client, command).outcome().result()[0] != OrderedMap.DONE) {
             throw new CommandFailure(RawText.decode(key) + ": has just changed, so the conflict stays. Read the key:"
-                    + " venation ledger get " + RawText.decode(key) + " --latest");
+                    + " venation ledger get " + RawText.decode(key) + " --latest" + node.arguments());
         }
-        client.submit(OrderedMap.delete(conflict.entryKey()));
+        LedgerText.submit(client, OrderedMap.delete(conflict.entryKey()));
         print(conflict, null);
     }
 

@@ -20,7 +20,7 @@ final class LedgerDeleteCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private RunningNodeOption node;
+    private LedgerOption node;
 
     @Parameters(paramLabel = "KEY", description = "Key to delete.")
     private String key;

@@ -36,7 +36,7 @@ final class LedgerGetCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private RunningNodeOption node;
+    private LedgerOption node;
 
     @Parameters(paramLabel = "KEY", description = "Key to look up.")
     private String key;
@@ -59,12 +59,14 @@ final class LedgerGetCommand implements Callable<Integer> {
         final MapProof found;
         final NavigableMap<byte[], byte[]> provisional;
         try (NodeClient client = node.connect()) {
-            found = MapProof.of(client.state(latest), keyBytes, client::frame);
+            found = MapProof.of(latest ? client.latest(keyBytes, false) : client.state(false), keyBytes, client::frame);
             provisional = LedgerText.provisional(client, !latest && proof == null, keyBytes);
+            if (proof != null) {
+                Files.write(proof, node.prove(client, found));
+            }
         }
         final Console console = Console.of(spec);
         if (proof != null) {
-            Files.write(proof, found.toBytes());
             ProofPrinter.recoveries(found.state())
                     .forEach(recovery -> console.error("the ledger was " + ProofPrinter.describe(recovery)));
         }
@@ -90,7 +92,7 @@ final class LedgerGetCommand implements Callable<Integer> {
         }
         if (value == null) {
             throw new CommandFailure(key + ": the ledger does not contain this key at height " + height
-                    + ". List all entries: venation ledger scan ''");
+                    + ". List all entries: venation ledger scan ''" + node.arguments());
         }
         return VenationMain.EXIT_OK;
     }

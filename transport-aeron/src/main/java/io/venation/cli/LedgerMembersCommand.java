@@ -41,7 +41,7 @@ final class LedgerMembersCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private RunningNodeOption node;
+    private LedgerOption node;
 
     @Parameters(
             paramLabel = "NODE",
@@ -100,7 +100,7 @@ final class LedgerMembersCommand implements Callable<Integer> {
                     .error("nothing has changed yet. " + missingCount
                             + (missingCount == 1 ? " more member" : " more members")
                             + " must sign the change within an hour. Run at each of them: venation ledger members"
-                            + " --approve");
+                            + " --approve" + node.arguments());
         }
         return VenationMain.EXIT_OK;
     }
@@ -131,9 +131,10 @@ final class LedgerMembersCommand implements Callable<Integer> {
             throw new CommandFailure(
                     open.isEmpty()
                             ? "no change waits for the signature of this node. List the changes: venation ledger members"
+                                    + node.arguments()
                             : open.size()
                                     + " changes wait for a signature. Choose one, and name its members: venation ledger"
-                                    + " members NODE…");
+                                    + " members NODE…" + node.arguments());
         }
         final Map<?, ?> change = open.getFirst();
         if (!yes) {
@@ -150,16 +151,7 @@ final class LedgerMembersCommand implements Callable<Integer> {
     private int replaceMembers(final NodeClient client, final List<Map<?, ?>> nodes) throws IOException {
         final Epoch.Trust nextTrust =
                 trust == null ? signers(client.state(false)).trust() : trust;
-        final List<NodeId> members = next.stream()
-                .map(name -> NodeStatusText.find(nodes, name))
-                .distinct()
-                .toList();
-        if (!nextTrust.allows(members.size())) {
-            throw new CommandFailure(members.size() + " nodes: "
-                    + (nextTrust == Epoch.Trust.NOBODY
-                            ? "if the members do not trust each other, there must be 4, 7, 10 or 13"
-                            : "at most " + Epoch.MEMBER_LIMIT + " can keep the ledger"));
-        }
+        final List<NodeId> members = find(next, nextTrust, nodes);
         final Epoch present = signers(client.state(false));
         final int missingCount = client.replaceMembers(members, nextTrust);
         if (nextTrust == Epoch.Trust.NOBODY
@@ -169,6 +161,21 @@ final class LedgerMembersCommand implements Callable<Integer> {
             return 0;
         }
         return missingCount;
+    }
+
+    /** Finds the members that a user has named, and checks their number. */
+    static List<NodeId> find(final List<String> names, final Epoch.Trust trust, final List<Map<?, ?>> nodes) {
+        final List<NodeId> members = names.stream()
+                .map(name -> NodeStatusText.find(nodes, name))
+                .distinct()
+                .toList();
+        if (!trust.allows(members.size())) {
+            throw new CommandFailure(members.size() + " nodes: "
+                    + (trust == Epoch.Trust.NOBODY
+                            ? "if the members do not trust each other, there must be 4, 7, 10 or 13"
+                            : "at most " + Epoch.MEMBER_LIMIT + " can keep the ledger"));
+        }
+        return members;
     }
 
     private static Epoch signers(final StateProof proof) {

@@ -44,7 +44,7 @@ final class LedgerPutCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private RunningNodeOption node;
+    private LedgerOption node;
 
     @Parameters(index = "0", paramLabel = "KEY", description = "Up to 255 bytes.")
     private String key;
@@ -77,7 +77,7 @@ final class LedgerPutCommand implements Callable<Integer> {
         if (!LedgerText.submit(spec, node, json, command)) {
             throw new CommandFailure(key + ": "
                     + (condition.isAbsent ? "has a value already" : "does not have the value " + condition.expected)
-                    + ", so nothing has changed. Read it: venation ledger get " + key + " --latest");
+                    + ", so nothing has changed. Read it: venation ledger get " + key + " --latest" + node.arguments());
         }
         return VenationMain.EXIT_OK;
     }

@@ -39,7 +39,7 @@ final class LedgerRecoverCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private RunningNodeOption node;
+    private LedgerOption node;
 
     @Parameters(
             paramLabel = "NODE",

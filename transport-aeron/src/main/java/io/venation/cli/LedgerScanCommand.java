@@ -32,7 +32,7 @@ final class LedgerScanCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private RunningNodeOption node;
+    private LedgerOption node;
 
     @Parameters(paramLabel = "PREFIX", description = "Start of the keys; '' for all entries.")
     private String prefix;
@@ -48,7 +48,8 @@ final class LedgerScanCommand implements Callable<Integer> {
         final Console console = Console.of(spec);
         final byte[] start = LedgerText.key(spec, prefix);
         try (NodeClient client = node.connect()) {
-            final CertifiedMap map = new CertifiedMap(client.state(latest).state(), client::frame);
+            final CertifiedMap map = new CertifiedMap(
+                    (latest ? client.latest(start, true) : client.state(false)).state(), client::frame);
             LedgerText.scan(
                     map,
                     LedgerText.provisional(client, !latest, start),

@@ -12,12 +12,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 /** Converts the arguments and results of the {@code ledger} commands. */
 final class LedgerText {
+    /** The ledgers end an abandoned transaction within three seconds. */
+    private static final long LOCK_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private LedgerText() {}
 
     /** Returns the bytes of a key. */
@@ -123,13 +129,29 @@ final class LedgerText {
         return "provisional, known to " + knownCount + " of " + nodeCount + " nodes";
     }
 
+    /** Submits a command for the map. Repeats it while a transaction has locked its key. */
+    static Submission submit(final NodeClient client, final byte... command) throws IOException {
+        final long startNs = System.nanoTime();
+        Submission submission = client.submit(command);
+        while (submission.outcome().result()[0] == OrderedMap.LOCKED) {
+            if (System.nanoTime() - startNs > LOCK_NS) {
+                throw new CommandFailure(
+                        "a transaction keeps the key locked, so nothing has changed. Start the members of all older ledgers, and try again. List them:"
+                                + " venation ledger list");
+            }
+            Interruption.pause(RETRY_NS);
+            submission = client.submit(command);
+        }
+        return submission;
+    }
+
     /** Submits a command for the map, and prints its height and time. Returns false if its condition was not met. */
     static boolean submit(
             final CommandSpec spec, final RunningNodeOption node, final boolean json, final byte... command)
             throws IOException {
         final Submission submission;
         try (NodeClient client = node.connect()) {
-            submission = client.submit(command);
+            submission = submit(client, command);
         }
         final boolean isDone = submission.outcome().result()[0] == OrderedMap.DONE;
         final long height = submission.outcome().height();

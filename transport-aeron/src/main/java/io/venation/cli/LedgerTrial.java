@@ -42,7 +42,13 @@ class LedgerTrial extends Trial {
      * @param isQuiet whether to print nothing.
      */
     LedgerTrial(final Console console, final int count, final int port, final boolean isQuiet) throws IOException {
-        super(console, isQuiet, new CutNetwork(count, port, ReservedPorts.UDP_COUNT), count);
+        this(console, count, port, ReservedPorts.UDP_COUNT, isQuiet);
+    }
+
+    /** Does the same for nodes with another number of UDP ports. */
+    LedgerTrial(final Console console, final int count, final int port, final int udpCount, final boolean isQuiet)
+            throws IOException {
+        super(console, isQuiet, new CutNetwork(count, port, udpCount), count);
     }
 
     @Override

@@ -40,7 +40,7 @@ final class LedgerWatchCommand implements Callable<Integer> {
     private CommandSpec spec;
 
     @Mixin
-    private RunningNodeOption node;
+    private LedgerOption node;
 
     @Parameters(paramLabel = "PREFIX", description = "Start of the keys; '' for all entries.")
     private String prefix;

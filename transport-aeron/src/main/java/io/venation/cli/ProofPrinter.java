@@ -6,6 +6,7 @@ import io.venation.consensus.Evidence;
 import io.venation.host.DeliveryProof;
 import io.venation.ledger.LedgerState;
 import io.venation.ledger.MapProof;
+import io.venation.ledger.NamedProof;
 import io.venation.ledger.Recovery;
 import io.venation.ledger.StateProof;
 import io.venation.link.FrameProof;
@@ -14,6 +15,7 @@ import io.venation.security.NodeId;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -26,6 +28,7 @@ record ProofPrinter(Console console, String name, boolean json) {
         return FrameProof.isProof(firstBytes)
                 || DeliveryProof.isProof(firstBytes)
                 || MapProof.isProof(firstBytes)
+                || NamedProof.isProof(firstBytes)
                 || Evidence.isEvidence(firstBytes);
     }
 
@@ -41,7 +44,12 @@ record ProofPrinter(Console console, String name, boolean json) {
                 print(DeliveryProof.check(proof));
             } else if (MapProof.isProof(proof)) {
                 command = "ledger get KEY --proof FILE";
-                print(MapProof.check(proof));
+                final MapProof proven = MapProof.check(proof);
+                print(null, List.of(proven));
+            } else if (NamedProof.isProof(proof)) {
+                command = "ledger get KEY --ledger NAME --proof FILE";
+                final NamedProof proven = NamedProof.check(proof);
+                print(proven.name(), List.of(proven.definition(), proven.value()));
             } else {
                 print(FrameProof.check(proof, KernelName.select("auto")));
             }
@@ -121,7 +129,16 @@ record ProofPrinter(Console console, String name, boolean json) {
         }
     }
 
-    private void print(final MapProof proven) {
+    /**
+     * Prints a value of a ledger.
+     *
+     * @param ledger its name, or null for the main ledger.
+     * @param chain  begins with a proof of the main ledger, and ends with that of the value.
+     */
+    private void print(final String ledger, final List<MapProof> chain) {
+        final MapProof proven = chain.getLast();
+        final String network =
+                chain.getFirst().state().certificate().statement().network().toString();
         final Certificate certificate = proven.state().certificate();
         final LedgerState state = proven.state().state();
         final String key = RawText.decode(proven.key());
@@ -129,7 +146,10 @@ record ProofPrinter(Console console, String name, boolean json) {
         if (json) {
             final Map<String, Object> object = new LinkedHashMap<>();
             object.put("ok", true);
-            object.put("network", certificate.statement().network().toString());
+            object.put("network", network);
+            if (ledger != null) {
+                object.put("ledger", ledger);
+            }
             object.put("key", key);
             object.put("value", value);
             object.put("height", state.height());
@@ -141,7 +161,9 @@ record ProofPrinter(Console console, String name, boolean json) {
                             .toList());
             object.put(
                     "recoveries",
-                    recoveries(proven.state())
+                    chain.stream()
+                            .map(MapProof::state)
+                            .flatMap(ProofPrinter::recoveries)
                             .map(recovery -> Map.of(
                                     "height",
                                     recovery.state().height(),
@@ -151,14 +173,18 @@ record ProofPrinter(Console console, String name, boolean json) {
             console.line(Json.of(object));
             return;
         }
-        console.line("ledger of network %s at height %d, %s: %s"
+        console.line("ledger %sof network %s at height %d, %s: %s"
                 .formatted(
-                        certificate.statement().network(),
+                        ledger == null ? "" : ledger + " ",
+                        network,
                         state.height(),
                         Instant.ofEpochMilli(state.logTimeMs()),
                         value == null ? key + " has no value" : key + " is " + value));
         for (final Certificate.Vote vote : certificate.signatures()) {
             console.line("signed by member " + NodeId.of(vote.node()));
+        }
+        if (ledger != null) {
+            recoveries(chain.getFirst().state()).forEach(recovery -> console.line("main ledger " + describe(recovery)));
         }
         recoveries(proven.state()).forEach(recovery -> console.line(describe(recovery)));
     }

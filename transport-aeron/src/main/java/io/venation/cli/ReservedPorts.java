@@ -46,13 +46,13 @@ public final class ReservedPorts implements AutoCloseable {
      * @param udpCount number of UDP ports.
      * @throws IOException if other processes use them.
      */
-    ReservedPorts(final int wanted, final int udpCount) throws IOException {
+    public ReservedPorts(final int wanted, final int udpCount) throws IOException {
         this.udpCount = udpCount;
         int first = wanted == 0 ? random() : wanted;
         while (!reserve(first)) {
             if (wanted != 0) {
                 throw new IOException(
-                        "port " + wanted + " or one of the next four is in use. Choose others with --port");
+                        "port " + wanted + " or one of the next ones is in use. Choose others with --port");
             }
             first = random();
         }

@@ -8,7 +8,7 @@ import java.util.List;
 import picocli.CommandLine.Option;
 
 /** Defines the options that select a running node, and connects to it. */
-final class RunningNodeOption extends NodeOption {
+class RunningNodeOption extends NodeOption {
     @Option(
             names = "--at",
             paramLabel = "HOST:PORT",

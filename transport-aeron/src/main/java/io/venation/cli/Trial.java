@@ -100,6 +100,11 @@ abstract class Trial implements AutoCloseable {
     /** Ends the process of a node, and reports the effect. */
     abstract void kill(TriedNode node) throws IOException;
 
+    /** Runs the command {@code kill}. */
+    void kill(final String target) throws IOException {
+        kill(node(target, TriedNode::isRunning, "does not run"));
+    }
+
     /** Reports the effect of a {@link #restart} that the user wants. */
     void onRestart(final TriedNode node) throws IOException {
         // the other nodes notice it
@@ -120,7 +125,7 @@ abstract class Trial implements AutoCloseable {
         final String argument = words.length < 2 ? "" : words[1];
         switch (words[0]) {
             case "" -> {}
-            case "kill" -> kill(node(argument, TriedNode::isRunning, "does not run"));
+            case "kill" -> kill(argument);
             case "start" -> {
                 final TriedNode node = node(argument, each -> !each.isRunning() && !each.isStopped(), "runs already");
                 restart(node);

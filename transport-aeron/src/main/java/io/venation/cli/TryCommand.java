@@ -29,6 +29,7 @@ import picocli.CommandLine.Spec;
             "  ledger               nodes keep a small map together",
             "  cut                  nodes keep writing to the map while lines are cut",
             "  strangers            nodes keep the map, although one of them lies",
+            "  bank                 money moves between two ledgers in transactions",
             "  network              nodes store files together",
             "",
             "The command reads from standard input:",
@@ -56,6 +57,10 @@ import picocli.CommandLine.Spec;
             "Only with ledger:",
             "  members [N...]       print the nodes that keep the map, or let others do it",
             "  recover              continue without the lost members, if too few run",
+            "",
+            "Only with bank:",
+            "  run SECONDS          move money, and check the total of all accounts",
+            "  kill client          end the application in the middle of its transfers",
             "",
             "Only with network:",
             "  put PATH             store a file or directory",
@@ -94,6 +99,12 @@ public final class TryCommand implements VenationCommand {
                 StrangersTrial.FEWEST,
                 MOST_WITH_LEDGER,
                 StrangersTrial::new),
+        BANK(
+                "money moves between two ledgers in transactions",
+                StrangersTrial.FEWEST,
+                StrangersTrial.FEWEST,
+                MOST_WITH_LEDGER * ReservedPorts.UDP_COUNT / BankTrial.UDP_COUNT,
+                BankTrial::new),
         NETWORK("nodes store files together", NetworkTrial.COPY_COUNT, 5, MOST_WITH_LEDGER, NetworkTrial::new);
 
         private final String description;
@@ -134,7 +145,7 @@ public final class TryCommand implements VenationCommand {
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "Number of nodes (default 5, or 4 for ledger and strangers).")
+            description = "Number of nodes (default 5, or 4 for ledger, strangers and bank).")
     private Integer nodeCount;
 
     @Option(
@@ -170,7 +181,7 @@ public final class TryCommand implements VenationCommand {
                 .findFirst()
                 .orElseThrow(() -> new ParameterException(
                         spec.commandLine(),
-                        name + ": unknown scenario. Choose one of: nodes, ledger, cut, strangers, network"));
+                        name + ": unknown scenario. Choose one of: nodes, ledger, cut, strangers, bank, network"));
         final int count = nodeCount == null ? scenario.count : nodeCount;
         if (count < scenario.fewest || count > scenario.most) {
             throw new ParameterException(

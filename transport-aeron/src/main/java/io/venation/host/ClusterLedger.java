@@ -19,11 +19,13 @@ import io.venation.ledger.EpochHistory;
 import io.venation.ledger.Ledger;
 import io.venation.ledger.LedgerClient;
 import io.venation.ledger.LedgerCodec;
+import io.venation.ledger.LedgerDefinition;
 import io.venation.ledger.LedgerNode;
 import io.venation.ledger.LedgerState;
 import io.venation.ledger.Outcome;
 import io.venation.ledger.StateMachine;
 import io.venation.ledger.StateProof;
+import io.venation.ledger.TransactionMap;
 import io.venation.node.Certificate;
 import io.venation.node.Message;
 import io.venation.receipt.Digest;
@@ -41,10 +43,12 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -59,7 +63,7 @@ import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The ledger of a network, as one of its nodes uses it. An Aeron Cluster orders the commands of each epoch. If the members do not trust
+ * The main ledger of a network or a named one, as one of its nodes uses it. An Aeron Cluster orders the commands of each epoch. If the members do not trust
  * each other, {@link ConsensusClusters} does it instead.
  *
  * <pre>
@@ -81,12 +85,28 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
 
     private static final long IDLE_MS = 100;
     private static final long KEEP_MS = 1_000;
-    private final Peers peers;
+
+    /** The parts of a node that all its ledgers use. */
+    private record Shared(
+            Peers peers,
+            NodeChannels channels,
+            EmbeddedDriver driver,
+            Supplier<List<Digest>> neighbours,
+            ErrorHandler errors) {}
+
+    private final Shared shared;
+    /** Sends a message of this ledger to another node. */
+    private final BiConsumer<Digest, byte[]> output;
+
+    /** See {@link #arguments}. */
+    private final String arguments;
+
     private final NodeDirectory directory;
     private final Digest self;
-    private final Founding founding;
+    /** Contains only the first epoch. */
+    private final EpochHistory founding;
+
     private final ErrorHandler errors;
-    private final EmbeddedDriver driver;
     private final ClusterSite site;
     private final NodeThread thread;
     private final ProtocolHost host;
@@ -108,9 +128,13 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
     /** Only the thread of the ledger uses this field and the next ones. */
     private MappedFrameStore store;
 
-    private LedgerNode node;
+    private volatile LedgerNode node;
     private WorkSignal.Listener answers;
     private boolean isConnecting;
+    /** See {@link #definitions}: the last result, and the state that contains it. */
+    private volatile List<LedgerDefinition> definitions = List.of();
+
+    private LedgerState definitionsState;
     /**
      * Submit commands to the node, in order. The node can be full before {@link #waitingCount} reaches its limit, because it
      * keeps finished commands until all earlier ones are finished.
@@ -126,33 +150,25 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
     private long submittedCount;
 
     private ClusterLedger(
-            final VenationNode owner,
-            final Peers peers,
+            final Shared shared,
             final NodeDirectory directory,
-            final Supplier<List<Digest>> neighbours,
-            final ErrorHandler errors)
+            final EpochHistory founding,
+            final ClusterStreams streams,
+            final BiConsumer<Digest, byte[]> output,
+            final String arguments)
             throws IOException {
-        this.peers = peers;
+        this.arguments = arguments;
+        this.shared = shared;
         this.directory = directory;
-        this.errors = errors;
-        final NodeChannels channels = owner.channels();
-        self = owner.id().digest();
-        founding = owner.founding();
-        lies = new ProvenLies(directory.evidence(), errors);
-        driver = EmbeddedDriver.launch(
-                LineOptions.ofProperties(), EmbeddedDriver.LOCAL_SILENCE_NS, new DatagramKeys(), channels);
-        try {
-            site = new ClusterSite(driver, channels.name(), directory(directory), errors);
-        } catch (final RuntimeException e) {
-            driver.close();
-            throw new IOException(
-                    "cannot start the ledger at UDP port "
-                            + channels.address(channels.name()).getPort() + ": " + e.getMessage(),
-                    e);
-        }
-        thread = new NodeThread("ledger", () -> {}, errors);
+        this.founding = founding;
+        this.output = output;
+        errors = shared.errors;
         final NodeKey key = directory.keys().key();
-        final ProtocolHost.Node shared = new ProtocolHost.Node(
+        self = key.id().digest();
+        lies = new ProvenLies(directory.evidence(), errors);
+        site = new ClusterSite(shared.driver, shared.channels.name(), streams, directory.ledger(), errors);
+        thread = new NodeThread("ledger", () -> {}, errors);
+        final ProtocolHost.Node parts = new ProtocolHost.Node(
                 self,
                 thread,
                 directory,
@@ -161,10 +177,10 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
                 SystemEpochClock.INSTANCE,
                 new SecureRandom(),
                 errors);
-        host = new ProtocolHost(shared, EPOCHS, codec, peers::send);
-        consensusHost = new ProtocolHost(shared, CONSENSUS, consensusCodec, peers::send);
+        host = new ProtocolHost(parts, EPOCHS, codec, output);
+        consensusHost = new ProtocolHost(parts, CONSENSUS, consensusCodec, output);
         clusters = new EpochClusters(
-                site, channels, peers, directory, thread, clock, self, () -> node, () -> store.force());
+                site, shared.channels, output, directory, thread, clock, self, () -> node, () -> store.force());
         final String lie = System.getProperty(LIE);
         consensus = new ConsensusClusters(
                 lie == null
@@ -177,18 +193,14 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         plan = new EpochPlan(
                 thread, clock, clusters, self, () -> node, () -> lies.all().keySet());
         final Supplier<List<Digest>> sources =
-                () -> Stream.concat(clusters.others().stream(), neighbours.get().stream())
+                () -> Stream.concat(clusters.others().stream(), shared.neighbours.get().stream())
                         .distinct()
                         .toList(); // the members have new frames first
-        frames = new LedgerFrames(peers, thread, () -> store, sources);
+        frames = new LedgerFrames(output, thread, () -> store, sources);
         messages = new LedgerMessages(thread, frames, plan, consensus, () -> node);
     }
 
-    private static Path directory(final NodeDirectory directory) {
-        return directory.path().resolve("ledger");
-    }
-
-    /** Starts the ledger of a node. */
+    /** Starts the main ledger of a node, with the media driver for all its ledgers. */
     static ClusterLedger launch(
             final VenationNode owner,
             final Peers peers,
@@ -197,20 +209,58 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
             final Supplier<List<Digest>> neighbours,
             final ErrorHandler errors)
             throws IOException {
-        final ClusterLedger ledger = new ClusterLedger(owner, peers, directory, neighbours, errors);
+        final NodeChannels channels = owner.channels();
+        final EmbeddedDriver driver = EmbeddedDriver.launch(
+                LineOptions.ofProperties(), EmbeddedDriver.LOCAL_SILENCE_NS, new DatagramKeys(), channels);
+        final ClusterLedger ledger;
         try {
-            ledger.call(() -> ledger.start(owner.founding().history(), applications, neighbours));
-            return ledger;
-        } catch (final CompletionException e) {
+            ledger = new ClusterLedger(
+                    new Shared(peers, channels, driver, neighbours, errors),
+                    directory,
+                    owner.founding().history(),
+                    ClusterStreams.MAIN,
+                    peers::send,
+                    "");
+        } catch (final IOException e) {
+            driver.close();
+            throw e;
+        }
+        try {
+            ledger.site.startArchive(); // at each node, so that the user notices if the port is in use
+        } catch (final RuntimeException e) {
             ledger.close();
-            throw new IOException(directory(directory) + ": " + e.getCause().getMessage(), e);
+            throw new IOException(
+                    "cannot start the ledger at UDP port "
+                            + channels.address(channels.name()).getPort() + ": " + e.getMessage(),
+                    e);
+        }
+        return ledger.launch(applications);
+    }
+
+    /** Starts a named ledger beside this main one. Close it before this one. */
+    ClusterLedger launchNamed(final LedgerDefinition definition) throws IOException {
+        final Digest id = definition.id();
+        return new ClusterLedger(
+                        shared,
+                        directory.of(definition),
+                        Founding.history(definition.first(), definition.nonce()),
+                        new ClusterStreams(definition.number()),
+                        (to, message) -> shared.peers.send(to, NamedLedgers.wrap(id, message)),
+                        " --ledger " + definition.name())
+                .launch(map -> new TransactionMap(map, id, Set.copyOf(definition.earlier()), Certificate::isValid));
+    }
+
+    private ClusterLedger launch(final Function<RootedStore, StateMachine> applications) throws IOException {
+        try {
+            call(() -> start(applications));
+            return this;
+        } catch (final CompletionException e) {
+            close();
+            throw new IOException(directory.ledger() + ": " + e.getCause().getMessage(), e);
         }
     }
 
-    private boolean start(
-            final EpochHistory founding,
-            final Function<RootedStore, StateMachine> applications,
-            final Supplier<List<Digest>> neighbours) {
+    private boolean start(final Function<RootedStore, StateMachine> applications) {
         final FrameKernels kernels = Kernels.select();
         final Message state;
         final Message consensusState;
@@ -218,7 +268,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
             state = host.state();
             consensusState = consensusHost.state();
             store = MappedFrameStore.open(
-                    directory(directory).resolve("store"), kernels, StoreOptions.DEFAULT, StoreListener.NONE);
+                    directory.ledger().resolve("store"), kernels, StoreOptions.DEFAULT, StoreListener.NONE);
         } catch (final IOException e) {
             throw new CompletionException(e);
         }
@@ -227,7 +277,8 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         } catch (final IllegalStateException e) { // the old states stay
             errors.onError(e);
         }
-        node = new LedgerNode(host, founding, store, kernels, applications, frames.others(), consensus, neighbours);
+        node = new LedgerNode(
+                host, founding, store, kernels, applications, frames.others(), consensus, shared.neighbours);
         consensus.onStart(consensusState);
         node.onStart(state);
         answers = site.signal().newListener(this::wakeSoon);
@@ -249,12 +300,13 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
     private void keep() {
         thread.after(KEEP_MS, this::keep);
         clusters.allow();
-        clusters.others().forEach(peers::keep);
+        clusters.others().forEach(shared.peers::keep);
         announce();
         clusters.endOthers();
         plan.renew();
         node.lies().forEach((liar, evidence) -> {
-            if (!lies.isKnown(liar)) {
+            // the members of a named ledger could invent evidence against any node
+            if (!lies.isKnown(liar) && liar.equals(consensus.liar(evidence, Certificate::isValid))) {
                 lies.add(Evidence.parse(evidence));
             }
         });
@@ -264,6 +316,11 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
     /** Returns whether the members of the ledger do not trust each other, as far as this node knows. */
     boolean trustsNobody() {
         return node.history().latest().trust() == Epoch.Trust.NOBODY;
+    }
+
+    /** Returns whether the ledger can get members with this trust. */
+    boolean allows(final Epoch.Trust trust) {
+        return clusters.allows(trust);
     }
 
     /** Returns whether a node is one of these members. Other nodes must not remove it from the network. */
@@ -319,12 +376,12 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
             plan.onPresent(self);
             final byte[] message = Requests.encodeCluster(
                     (buffer, header) -> new PresentEncoder().wrapAndApplyHeader(buffer, 0, header));
-            clusters.others().forEach(member -> peers.send(member, message));
+            clusters.others().forEach(member -> output.accept(member, message));
         }
         if (clusters.hasLostLog(latest)) {
             final byte[] message = Requests.encodeCluster(
                     (buffer, header) -> new LogLostEncoder().wrapAndApplyHeader(buffer, 0, header));
-            clusters.others().forEach(member -> peers.send(member, message));
+            clusters.others().forEach(member -> output.accept(member, message));
         }
     }
 
@@ -423,9 +480,13 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
      * Does the same for members that trust each other, or nobody. If f of the current members may lie, 2f + 1 of them need the same call.
      *
      * @param nodes the next members: 4, 7, 10 or 13 that do not trust each other. Two thirds of them must run.
-     * @param trust whom they trust.
+     * @param trust whom they trust. If a named ledger has begun with {@link Epoch.Trust#NOBODY}, this cannot change.
      */
     public void replaceMembers(final List<NodeId> nodes, final Epoch.Trust trust) {
+        if (!allows(trust)) {
+            throw new IllegalArgumentException(
+                    "trust=" + trust + ": the first members of this named ledger did not trust each other");
+        }
         final List<Digest> next = nodes.stream().map(NodeId::digest).toList();
         thread.run(() -> plan.replaceMembers(next, trust));
     }
@@ -471,6 +532,44 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         return call(() -> node.history().latest());
     }
 
+    /** Returns the end of a command that selects this ledger, for messages. */
+    String arguments() {
+        return arguments;
+    }
+
+    /** Returns the epochs that this node knows. Any thread. */
+    EpochHistory history() {
+        return node.history();
+    }
+
+    /** Returns the named ledgers at the last {@link #readDefinitions}, in the order of their creation. */
+    List<LedgerDefinition> definitions() {
+        return definitions;
+    }
+
+    /** Reads the named ledgers from {@link #localState}. An older state counts only if a recovery has lost the last one. */
+    void readDefinitions() {
+        call(() -> {
+            final LedgerState state = node.localState();
+            if (state != null
+                    && (state.isAfter(definitionsState) || node.history().signers(definitionsState) == null)) {
+                definitions = LedgerDefinition.all(store, state);
+                definitionsState = state;
+            }
+            return true;
+        });
+    }
+
+    /**
+     * Returns a state with all commands that have an outcome. An empty command changes nothing, and its receipt contains such a state.
+     *
+     * @throws IOException if the ledger does not answer.
+     */
+    StateProof latest() throws IOException {
+        return proof(Requests.await(submit(new UnsafeBuffer(new byte[0]), true), arguments)
+                .receipt());
+    }
+
     /** Returns the member that leads the others, or null if this node has no connection to it. */
     Digest leader() {
         return leader;
@@ -503,7 +602,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
 
     private StateProof proof(final LedgerState state, final Certificate certificate) {
         return new StateProof(
-                founding.founder(), founding.nonce(), node.history().changes(state), state, certificate);
+                founding.latest(), founding.nonce(), node.history().changes(state), state, certificate);
     }
 
     /**
@@ -599,6 +698,9 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
             thread.end(); // the next action could be for a message, and read the memory of the closed store
             return true;
         });
-        CloseHelper.quietCloseAll(host, consensusHost, thread, frames, site, driver);
+        CloseHelper.quietCloseAll(host, consensusHost, thread, frames, site);
+        if (site.streams().equals(ClusterStreams.MAIN)) {
+            shared.driver.close();
+        }
     }
 }

@@ -19,10 +19,10 @@ import org.agrona.concurrent.NoOpLock;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
- * Contains what the clusters of all epochs share at one node: the media driver, the archive with their logs, and a directory.
+ * Contains what the clusters of all epochs of a ledger share at one node: the media driver, the archive with their logs, and a directory.
  *
- * <p>The clusters use ports 1 to 5 of the node, see {@link io.venation.aeron.ChannelNodes}. Port 1 is enough for everything
- * except the log, which needs two sockets of its own in each epoch.
+ * <p>Port 1 of the node, see {@link io.venation.aeron.ChannelNodes}, is enough for everything except the log, which needs two sockets of
+ * its own in each epoch: see {@link ClusterStreams}. Thread-safe.
  */
 final class ClusterSite implements AutoCloseable {
     /** Port of a node for all streams except the log. */
@@ -37,28 +37,48 @@ final class ClusterSite implements AutoCloseable {
     private final String node;
     private final Path directory;
     private final ErrorHandler errors;
-    private final Archive archive;
+    private final ClusterStreams streams;
+    /** Null before {@link #startArchive}. */
+    private Archive archive;
 
     /**
-     * Starts the archive.
+     * Creates a site whose archive does not run yet.
      *
      * @param driver    of the node.
      * @param node      name of the node in channels.
+     * @param streams   of the ledger.
      * @param directory of all clusters.
      * @param errors    receives errors after which the clusters continue.
      */
-    ClusterSite(final EmbeddedDriver driver, final String node, final Path directory, final ErrorHandler errors) {
+    ClusterSite(
+            final EmbeddedDriver driver,
+            final String node,
+            final ClusterStreams streams,
+            final Path directory,
+            final ErrorHandler errors) {
         this.driver = driver;
         this.node = node;
         this.directory = directory;
         this.errors = error -> report(errors, error);
+        this.streams = streams;
+    }
+
+    /** Starts the archive, unless it runs. Only members need it. */
+    synchronized void startArchive() {
+        if (archive != null) {
+            return;
+        }
         archive = Archive.launch(new Archive.Context()
                 .aeronDirectoryName(aeronDirectory())
                 .archiveDir(directory.resolve("archive").toFile())
                 .markFileDir(marks("archive"))
                 .controlChannel(channel(node, PORT, "64k"))
                 .replicationChannel(channel(node, PORT, "64k"))
-                .archiveClientContext(new AeronArchive.Context().controlResponseChannel(channel(node, PORT, "64k")))
+                .archiveClientContext(new AeronArchive.Context()
+                        .controlResponseChannel(channel(node, PORT, "64k"))
+                        .controlResponseStreamId(streams.archiveAnswers()))
+                .controlStreamId(streams.archiveRequests())
+                .localControlStreamId(streams.archiveRequests())
                 .localControlChannel("aeron:ipc?term-length=64k")
                 .recordingEventsEnabled(false)
                 .threadingMode(ArchiveThreadingMode.SHARED)
@@ -69,7 +89,7 @@ final class ClusterSite implements AutoCloseable {
                 .catalogFileSyncLevel(SYNC_LEVEL)
                 .nanoClock(driver.newClient().nanoClock())
                 .epochClock(driver.newClient().epochClock())
-                .errorHandler(this.errors));
+                .errorHandler(errors));
     }
 
     /**
@@ -122,6 +142,10 @@ final class ClusterSite implements AutoCloseable {
         return driver.aeron().context().aeronDirectoryName();
     }
 
+    ClusterStreams streams() {
+        return streams;
+    }
+
     String node() {
         return node;
     }
@@ -136,11 +160,14 @@ final class ClusterSite implements AutoCloseable {
 
     /** Returns a directory for files that are valid only while this process runs, so a killed process delays no restart. */
     File marks(final String name) {
-        return Path.of(aeronDirectory()).resolveSibling("marks").resolve(name).toFile();
+        return Path.of(aeronDirectory())
+                .resolveSibling("marks")
+                .resolve(streams.ledger() + "-" + name)
+                .toFile();
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         CloseHelper.quietClose(archive);
     }
 }

@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
@@ -49,7 +50,7 @@ final class EpochClusters implements Clusters {
 
     private final ClusterSite site;
     private final NodeChannels channels;
-    private final Peers peers;
+    private final BiConsumer<Digest, byte[]> output;
     private final NodeDirectory directory;
     private final NodeThread thread;
     private final NanoClock clock;
@@ -95,7 +96,7 @@ final class EpochClusters implements Clusters {
      *
      * @param site       for the members.
      * @param channels   of this node.
-     * @param peers      sends messages to other nodes.
+     * @param output     sends messages to other nodes.
      * @param directory  remembers the last epoch that this node has joined.
      * @param thread     of the ledger.
      * @param clock      for the time limits.
@@ -106,7 +107,7 @@ final class EpochClusters implements Clusters {
     EpochClusters(
             final ClusterSite site,
             final NodeChannels channels,
-            final Peers peers,
+            final BiConsumer<Digest, byte[]> output,
             final NodeDirectory directory,
             final NodeThread thread,
             final NanoClock clock,
@@ -115,7 +116,7 @@ final class EpochClusters implements Clusters {
             final Runnable forceStore) {
         this.site = site;
         this.channels = channels;
-        this.peers = peers;
+        this.output = output;
         this.directory = directory;
         this.thread = thread;
         this.clock = clock;
@@ -124,13 +125,25 @@ final class EpochClusters implements Clusters {
         this.forceStore = forceStore;
     }
 
+    /**
+     * Returns whether this node takes part in epochs with this trust. Members that trust each other can use each other's archives, and so reach
+     * other ledgers. So a named ledger of strangers never runs on Aeron Cluster. Any thread.
+     */
+    boolean allows(final Epoch.Trust trust) {
+        return trust == Epoch.Trust.NOBODY
+                || site.streams().equals(ClusterStreams.MAIN)
+                || node.get().history().epochs().getFirst().trust() == Epoch.Trust.MEMBERS;
+    }
+
     /** Lets the members of the needed epochs take part in their clusters. */
     void allow() {
         needed = node.get().epochs();
-        channels.allow(needed.stream()
-                .filter(epoch -> epoch.trust() == Epoch.Trust.MEMBERS)
-                .flatMap(epoch -> EpochMember.names(epoch).stream())
-                .collect(Collectors.toSet()));
+        channels.allow(
+                site.streams(),
+                needed.stream()
+                        .filter(epoch -> epoch.trust() == Epoch.Trust.MEMBERS && allows(epoch.trust()))
+                        .flatMap(epoch -> EpochMember.names(epoch).stream())
+                        .collect(Collectors.toSet()));
     }
 
     /** Returns the other nodes that run the clusters, those of the earliest epoch first. They have its state. Any thread. */
@@ -238,9 +251,9 @@ final class EpochClusters implements Clusters {
 
     @Override
     public void start(final Epoch epoch) {
-        if (!isClosed && areKnown(epoch) && started.add(epoch) && mayJoin(epoch)) {
+        if (!isClosed && allows(epoch.trust()) && areKnown(epoch) && started.add(epoch) && mayJoin(epoch)) {
             allow();
-            final LedgerService service = new LedgerService(node.get(), thread, epoch);
+            final LedgerService service = new LedgerService(node.get(), thread, site.streams(), epoch);
             Thread.startVirtualThread(() -> launch(epoch, service));
         }
     }
@@ -354,7 +367,7 @@ final class EpochClusters implements Clusters {
                 && node.get().epochs().getLast().equals(next)) {
             thread.after(PREPARE_MS, () -> prepare(next, message, onReady));
             node.get().prepare(next);
-            next.members().stream().filter(member -> !member.equals(self)).forEach(to -> peers.send(to, message));
+            next.members().stream().filter(member -> !member.equals(self)).forEach(to -> output.accept(to, message));
             final ClusterClient client = client(next);
             if (client != null && client.isConnected()) {
                 onReady.run();
@@ -412,7 +425,8 @@ final class EpochClusters implements Clusters {
             clients.put(
                     epoch,
                     new ClusterClient(
-                            () -> EpochMember.client(site.node(), epoch).aeron(site.aeron()),
+                            () -> EpochMember.client(site.node(), site.streams(), epoch)
+                                    .aeron(site.aeron()),
                             node.get(),
                             this::onPlanned,
                             clock));
@@ -443,7 +457,7 @@ final class EpochClusters implements Clusters {
             return;
         }
         final byte[] bytes = receipt.toBytes();
-        peers.send(
+        output.accept(
                 to,
                 Requests.encodeCluster((buffer, header) -> new ReceiptEncoder()
                         .wrapAndApplyHeader(buffer, 0, header)

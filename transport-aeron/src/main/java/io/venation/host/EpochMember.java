@@ -10,6 +10,7 @@ import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.client.ClusterException;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
+import io.venation.host.ClusterStreams.Stream;
 import io.venation.ledger.Epoch;
 import io.venation.security.NodeId;
 import io.venation.store.StoreFiles;
@@ -26,16 +27,10 @@ import org.agrona.concurrent.EpochClock;
 
 /**
  * The part of one cluster that runs on this node. Each epoch has a cluster of its own. Two of them can run on a node at the
- * same time, so everything that they do not share has the number of the epoch.
+ * same time, so everything that they do not share has a number from {@link ClusterStreams}.
  */
 final class EpochMember implements AutoCloseable {
     private static final String LOG_PREFIX = "epoch-";
-
-    private static final int FIRST_STREAM_ID = 1_000;
-    private static final int STREAM_COUNT = 20;
-    private static final int ATTEMPT_COUNT = 16;
-    /** With higher ids, the numbers of the streams would be too high. */
-    private static final int ID_LIMIT = 1 << 26;
 
     private static final String IPC = "aeron:ipc?term-length=64k";
     /** The longest message is an eighth of a term. */
@@ -49,26 +44,6 @@ final class EpochMember implements AutoCloseable {
     private static final int CLIENT_LIMIT = 1_000;
     /** Errors of one election after which it cannot succeed. One or two are usual after a change of the leader. */
     private static final int ELECTION_ERROR_LIMIT = 5;
-
-    /** The streams of an epoch. */
-    private enum Stream {
-        ARCHIVE_OF_MODULE,
-        ARCHIVE_OF_SERVICE,
-        SERVICE,
-        MODULE,
-        SNAPSHOT_OF_MODULE,
-        SNAPSHOT_OF_SERVICE,
-        REPLAY_OF_MODULE,
-        REPLAY_OF_SERVICE,
-        LOG,
-        CONSENSUS,
-        INGRESS,
-        EGRESS;
-
-        int id(final Epoch epoch) {
-            return FIRST_STREAM_ID + EpochMember.id(epoch) * STREAM_COUNT + ordinal();
-        }
-    }
 
     /** Directory in shared memory. */
     private final File marks;
@@ -90,6 +65,8 @@ final class EpochMember implements AutoCloseable {
      *                several times.
      */
     EpochMember(final ClusterSite site, final Epoch epoch, final ClusteredService service, final Runnable onEnd) {
+        site.startArchive();
+        final ClusterStreams streams = site.streams();
         final List<String> members = names(epoch);
         final File directory = directory(site, epoch);
         marks = site.marks(directory.getName());
@@ -98,24 +75,24 @@ final class EpochMember implements AutoCloseable {
         final Aeron aeron = site.connect();
         final EpochClock clock = aeron.context().epochClock();
         final ConsensusModule.Context context = new ConsensusModule.Context();
-        module = ConsensusModule.launch(context.clusterId(id(epoch))
+        module = ConsensusModule.launch(context.clusterId(streams.clusterId(epoch))
                 .clusterMemberId(members.indexOf(site.node()))
                 .clusterMembers(IntStream.range(0, members.size())
-                        .mapToObj(id -> endpoints(id, members.get(id), epoch))
+                        .mapToObj(id -> endpoints(id, members.get(id), streams.logPort(epoch)))
                         .collect(Collectors.joining("|")))
                 .aeron(aeron)
                 .ownsAeronClient(true)
                 .errorCounter(aeron.addCounter(AeronCounters.CLUSTER_CONSENSUS_MODULE_ERROR_COUNT_TYPE_ID, "errors"))
                 .clusterDir(directory)
                 .markFileDir(marks)
-                .archiveContext(archive(Stream.ARCHIVE_OF_MODULE.id(epoch)))
-                .serviceStreamId(Stream.SERVICE.id(epoch))
-                .consensusModuleStreamId(Stream.MODULE.id(epoch))
-                .snapshotStreamId(Stream.SNAPSHOT_OF_MODULE.id(epoch))
-                .replayStreamId(Stream.REPLAY_OF_MODULE.id(epoch))
-                .logStreamId(Stream.LOG.id(epoch))
-                .consensusStreamId(Stream.CONSENSUS.id(epoch))
-                .ingressStreamId(Stream.INGRESS.id(epoch))
+                .archiveContext(archive(streams, streams.id(Stream.ARCHIVE_OF_MODULE, epoch)))
+                .serviceStreamId(streams.id(Stream.SERVICE, epoch))
+                .consensusModuleStreamId(streams.id(Stream.MODULE, epoch))
+                .snapshotStreamId(streams.id(Stream.SNAPSHOT_OF_MODULE, epoch))
+                .replayStreamId(streams.id(Stream.REPLAY_OF_MODULE, epoch))
+                .logStreamId(streams.id(Stream.LOG, epoch))
+                .consensusStreamId(streams.id(Stream.CONSENSUS, epoch))
+                .ingressStreamId(streams.id(Stream.INGRESS, epoch))
                 .logChannel("aeron:udp?term-length=4m")
                 .ingressChannel("aeron:udp?term-length=" + MESSAGE_TERM_LENGTH)
                 .egressChannel("aeron:udp?term-length=" + MESSAGE_TERM_LENGTH) // a client must not choose it
@@ -144,17 +121,17 @@ final class EpochMember implements AutoCloseable {
                 }));
         try {
             container = ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
-                    .clusterId(id(epoch))
-                    .serviceName("ledger-" + id(epoch))
+                    .clusterId(streams.clusterId(epoch))
+                    .serviceName("ledger-" + streams.clusterId(epoch))
                     .aeron(site.connect())
                     .ownsAeronClient(true)
                     .clusterDir(directory)
                     .markFileDir(marks)
-                    .archiveContext(archive(Stream.ARCHIVE_OF_SERVICE.id(epoch)))
-                    .serviceStreamId(Stream.SERVICE.id(epoch))
-                    .consensusModuleStreamId(Stream.MODULE.id(epoch))
-                    .snapshotStreamId(Stream.SNAPSHOT_OF_SERVICE.id(epoch))
-                    .replayStreamId(Stream.REPLAY_OF_SERVICE.id(epoch))
+                    .archiveContext(archive(streams, streams.id(Stream.ARCHIVE_OF_SERVICE, epoch)))
+                    .serviceStreamId(streams.id(Stream.SERVICE, epoch))
+                    .consensusModuleStreamId(streams.id(Stream.MODULE, epoch))
+                    .snapshotStreamId(streams.id(Stream.SNAPSHOT_OF_SERVICE, epoch))
+                    .replayStreamId(streams.id(Stream.REPLAY_OF_SERVICE, epoch))
                     .controlChannel(IPC)
                     .snapshotChannel(IPC + "|alias=snapshot")
                     .clusteredService(service)
@@ -187,53 +164,38 @@ final class EpochMember implements AutoCloseable {
         return electionErrorCount >= ELECTION_ERROR_LIMIT;
     }
 
-    /** Returns a number that differs between the clusters that a node can run at the same time. */
-    private static int id(final Epoch epoch) {
-        return (int) ((epoch.number() * ATTEMPT_COUNT + epoch.attempt() % ATTEMPT_COUNT) % ID_LIMIT);
-    }
-
     /** Returns the names of the members in channels. */
     static List<String> names(final Epoch epoch) {
         return epoch.members().stream().map(member -> NodeId.of(member).name()).toList();
     }
 
-    /** Returns whether clients send a stream. */
-    static boolean isForClients(final int streamId) {
-        return streamId >= FIRST_STREAM_ID && (streamId - FIRST_STREAM_ID) % STREAM_COUNT == Stream.INGRESS.ordinal();
-    }
-
-    /** Returns the stream with the answers to clients. */
-    static int answerStreamId(final Epoch epoch) {
-        return Stream.EGRESS.id(epoch);
-    }
-
     /** Describes a member, as Aeron Cluster needs it: ingress, consensus, log, catch-up and archive. */
-    private static String endpoints(final int id, final String node, final Epoch epoch) {
-        final int logPort = ClusterSite.PORT + 1 + (int) (epoch.number() % 2) * 2;
+    private static String endpoints(final int id, final String node, final int logPort) {
         return id + ","
                 + IntStream.of(ClusterSite.PORT, ClusterSite.PORT, logPort, logPort + 1, ClusterSite.PORT)
                         .mapToObj(port -> node + ":" + port)
                         .collect(Collectors.joining(","));
     }
 
-    private static AeronArchive.Context archive(final int responseStreamId) {
+    private static AeronArchive.Context archive(final ClusterStreams streams, final int responseStreamId) {
         return new AeronArchive.Context()
                 .controlRequestChannel(IPC)
+                .controlRequestStreamId(streams.archiveRequests())
                 .controlResponseChannel(IPC)
                 .controlResponseStreamId(responseStreamId);
     }
 
     /** Returns the settings of a client on a node, which need not be a member. */
-    static AeronCluster.Context client(final String node, final Epoch epoch) {
+    static AeronCluster.Context client(final String node, final ClusterStreams streams, final Epoch epoch) {
         final List<String> members = names(epoch);
         return new AeronCluster.Context()
                 .ingressChannel("aeron:udp?term-length=" + MESSAGE_TERM_LENGTH)
-                .ingressStreamId(Stream.INGRESS.id(epoch))
+                .ingressStreamId(streams.id(Stream.INGRESS, epoch))
                 .ingressEndpoints(IntStream.range(0, members.size())
                         .mapToObj(id -> id + "=" + members.get(id) + ":" + ClusterSite.PORT)
                         .collect(Collectors.joining(",")))
                 .egressChannel(ClusterSite.channel(node, ClusterSite.PORT, MESSAGE_TERM_LENGTH))
-                .egressStreamId(Stream.EGRESS.id(epoch));
+                .egressStreamId(streams.id(Stream.EGRESS, epoch));
     }
 
     /** Returns the directory of the log of an epoch. */
@@ -267,9 +229,12 @@ final class EpochMember implements AutoCloseable {
 
     /** Deletes the log in a {@link #directory}. Its member is closed. */
     static void deleteLog(final ClusterSite site, final File directory) {
+        site.startArchive();
         try (RecordingLog recordings = new RecordingLog(directory, false);
                 AeronArchive archive = AeronArchive.connect(
-                        archive(FIRST_STREAM_ID).aeron(site.connect()).ownsAeronClient(true))) {
+                        archive(site.streams(), site.streams().deletionAnswers())
+                                .aeron(site.connect())
+                                .ownsAeronClient(true))) {
             recordings.entries().stream()
                     .mapToLong(entry -> entry.recordingId)
                     .distinct()

@@ -1,5 +1,6 @@
 package io.venation.host;
 
+import io.venation.ledger.Epoch;
 import io.venation.ledger.EpochHistory;
 import io.venation.node.Certificate;
 import io.venation.receipt.Digest;
@@ -22,8 +23,13 @@ record Founding(Digest founder, Digest nonce) {
 
     /** Returns the epochs of the ledger, of which only the first one is known. */
     EpochHistory history() {
+        return history(Epoch.ofFounder(founder), nonce);
+    }
+
+    /** Does the same for any ledger. */
+    static EpochHistory history(final Epoch first, final Digest nonce) {
         final AtomicReference<Certificate> last = new AtomicReference<>(); // many receipts have the same one
-        return new EpochHistory(founder, nonce, certificate -> {
+        return new EpochHistory(first, nonce, certificate -> {
             final boolean isValid = certificate.equals(last.get()) || certificate.isValid();
             if (isValid) {
                 last.set(certificate);

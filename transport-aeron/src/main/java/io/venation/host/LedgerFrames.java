@@ -9,11 +9,12 @@ import io.venation.store.FrameSource;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /** Exchanges the frames of the ledger's states with other nodes. */
 final class LedgerFrames implements AutoCloseable {
-    private final Peers peers;
+    private final BiConsumer<Digest, byte[]> output;
     private final NodeThread thread;
     private final Supplier<FrameSource> store;
     /** For reads. Its lock lets one thread after the other wait. */
@@ -25,21 +26,21 @@ final class LedgerFrames implements AutoCloseable {
     /**
      * Creates an object that requests nothing yet.
      *
-     * @param peers   sends messages to other nodes.
+     * @param output  sends messages to other nodes.
      * @param thread  of the ledger.
      * @param store   returns the store of the ledger. Only the thread of the ledger uses it.
      * @param sources returns the nodes that may have frames, the best one first.
      */
     LedgerFrames(
-            final Peers peers,
+            final BiConsumer<Digest, byte[]> output,
             final NodeThread thread,
             final Supplier<FrameSource> store,
             final Supplier<List<Digest>> sources) {
-        this.peers = peers;
+        this.output = output;
         this.thread = thread;
         this.store = store;
-        read = new PeerFrames(sources, peers::send);
-        copied = new PeerFrames(sources, peers::send);
+        read = new PeerFrames(sources, output);
+        copied = new PeerFrames(sources, output);
         source = new RequestedFrames(copied);
     }
 
@@ -95,7 +96,7 @@ final class LedgerFrames implements AutoCloseable {
                 final byte[] frame = new byte[address == FrameSource.NOT_FOUND ? 0 : LatticeFrame.LENGTH];
                 OffHeap.get(address, frame, 0, frame.length);
                 final int start = offset;
-                peers.send(
+                output.accept(
                         to,
                         Requests.encodeCluster((buffer, header) -> new FrameEncoder()
                                 .wrapAndApplyHeader(buffer, 0, header)

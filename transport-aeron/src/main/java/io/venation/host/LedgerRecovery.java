@@ -65,7 +65,8 @@ final class LedgerRecovery {
                 : nodes.stream().map(NodeId::digest).toList();
         if (!next.contains(self)) {
             throw new IOException("the next members must include " + node.address()
-                    + ", because it has the state. You can replace it later: venation ledger members NODE…");
+                    + ", because it has the state. You can replace it later: venation ledger members NODE…"
+                    + ledger.arguments());
         }
         final List<Digest> lost = new ArrayList<>(epoch.members());
         lost.removeAll(ledger.runningMembers());
@@ -81,7 +82,7 @@ final class LedgerRecovery {
             await(() -> test.isDone() || !hasMajority(epoch), WAIT_NS);
         }
         if (test.isDone() || hasMajority(epoch)) {
-            throw new IOException(WORKS);
+            throw new IOException(WORKS + ledger.arguments());
         }
     }
 
@@ -95,7 +96,7 @@ final class LedgerRecovery {
                 .filter(node::isAlive)
                 .findFirst()
                 .map(member -> "only a member can recover the ledger. Run this command on the machine of "
-                        + node.addressOf(member) + ": venation ledger recover")
+                        + node.addressOf(member) + ": venation ledger recover" + ledger.arguments())
                 .orElseGet(
                         () -> "no member of the ledger runs. Start one of these again, if necessary with its directory"
                                 + " from a backup: "

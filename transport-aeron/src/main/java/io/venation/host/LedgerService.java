@@ -41,6 +41,7 @@ final class LedgerService implements ClusteredService {
     private final LedgerNode node;
     private final NodeThread thread;
     private final Epoch epoch;
+    private final int answerStreamId;
     private final UnsafeBuffer output = new UnsafeBuffer(new byte[Answer.LENGTH_LIMIT]);
     private Cluster cluster;
     /** When the timer ends, or {@link Long#MAX_VALUE} if there is none. */
@@ -68,9 +69,11 @@ final class LedgerService implements ClusteredService {
      *
      * @param node   applies the entries.
      * @param thread of the ledger.
+     * @param streams of the ledger.
      * @param epoch  of the cluster.
      */
-    LedgerService(final LedgerNode node, final NodeThread thread, final Epoch epoch) {
+    LedgerService(final LedgerNode node, final NodeThread thread, final ClusterStreams streams, final Epoch epoch) {
+        answerStreamId = streams.id(ClusterStreams.Stream.EGRESS, epoch);
         this.node = node;
         this.thread = thread;
         this.epoch = epoch;
@@ -110,7 +113,7 @@ final class LedgerService implements ClusteredService {
             final int length,
             final Header header) {
         logLength = header.position();
-        if (session.responseStreamId() != EpochMember.answerStreamId(epoch)) {
+        if (session.responseStreamId() != answerStreamId) {
             return; // otherwise a client could let the leader receive its own answers as new commands
         }
         final Digest sender = senders.computeIfAbsent(session.id(), id -> sender(session));

@@ -6,7 +6,9 @@ import io.venation.security.DatagramKeys;
 import io.venation.security.NodeId;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /** Gives the media driver of a node the addresses and keys of the other nodes. Thread-safe. */
@@ -15,8 +17,8 @@ final class NodeChannels implements ChannelNodes {
     private final NodeId self;
     private final InetSocketAddress listen;
     private final Function<Digest, String> addresses;
-    /** Names of the nodes that run the clusters of this node. */
-    private volatile Set<String> clusterNodes = Set.of();
+    /** By number of a ledger: names of the nodes that run its clusters. */
+    private final Map<Integer, Set<String>> clusterNodes = new ConcurrentHashMap<>();
 
     /**
      * Creates an object with the keys of a node.
@@ -44,11 +46,11 @@ final class NodeChannels implements ChannelNodes {
     }
 
     /**
-     * Lets these nodes, and no others, take part in the streams of a cluster, and send commands to the archive. All nodes can be
-     * clients of the cluster.
+     * Lets these nodes, and no others, take part in the streams of a ledger, and send commands to its archive. All nodes can be
+     * clients of its clusters.
      */
-    void allow(final Set<String> nodes) {
-        clusterNodes = Set.copyOf(nodes);
+    void allow(final ClusterStreams streams, final Set<String> nodes) {
+        clusterNodes.put(streams.ledger(), Set.copyOf(nodes));
     }
 
     @Override
@@ -76,6 +78,9 @@ final class NodeChannels implements ChannelNodes {
 
     @Override
     public boolean isAllowed(final String node, final int streamId) {
-        return EpochMember.isForClients(streamId) || clusterNodes.contains(node);
+        return ClusterStreams.isForClients(streamId)
+                || clusterNodes
+                        .getOrDefault(ClusterStreams.ledgerOf(streamId), Set.of())
+                        .contains(node);
     }
 }

@@ -4,13 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.codec.node.AdmittedDecoder;
 import io.venation.codec.node.BooleanType;
+import io.venation.codec.node.CreateLedgerEncoder;
 import io.venation.codec.node.FailureDecoder;
+import io.venation.codec.node.ForLedgerEncoder;
 import io.venation.codec.node.GetFrameEncoder;
+import io.venation.codec.node.GetResolvedStateEncoder;
 import io.venation.codec.node.GetStateEncoder;
 import io.venation.codec.node.GetStatusEncoder;
 import io.venation.codec.node.GetWorkEncoder;
 import io.venation.codec.node.JoinEncoder;
 import io.venation.codec.node.JoinedDecoder;
+import io.venation.codec.node.LedgerCreatedDecoder;
 import io.venation.codec.node.MembersReplacedDecoder;
 import io.venation.codec.node.MessageHeaderDecoder;
 import io.venation.codec.node.MessageHeaderEncoder;
@@ -24,12 +28,16 @@ import io.venation.codec.node.ReplaceMembersEncoder;
 import io.venation.codec.node.StateFrameDecoder;
 import io.venation.codec.node.StatusDecoder;
 import io.venation.codec.node.SubmitEncoder;
+import io.venation.codec.node.SubmitForReceiptEncoder;
 import io.venation.codec.node.SubmittedDecoder;
 import io.venation.codec.node.TellEncoder;
 import io.venation.codec.node.ToldDecoder;
 import io.venation.codec.node.WorkDecoder;
 import io.venation.frame.LatticeFrame;
+import io.venation.ledger.CertifiedMap;
+import io.venation.ledger.CommitReceipt;
 import io.venation.ledger.Epoch;
+import io.venation.ledger.LedgerDefinition;
 import io.venation.ledger.Outcome;
 import io.venation.ledger.StateProof;
 import io.venation.node.Certificate;
@@ -167,6 +175,8 @@ public final class NodeClient implements AutoCloseable {
     private final Answers answers = new Answers();
     private final SecureClient client;
     private final MessageOutput output;
+    /** See {@link #selectLedger}. */
+    private String ledger;
 
     NodeClient(final InetAddress source, final String address, final String node, final KeyDirectory keys)
             throws IOException {
@@ -197,6 +207,31 @@ public final class NodeClient implements AutoCloseable {
     private void send(final BiFunction<MutableDirectBuffer, MessageHeaderEncoder, MessageEncoderFlyweight> request)
             throws IOException {
         output.send(Requests.encode(request));
+    }
+
+    /**
+     * Selects the ledger of all later requests.
+     *
+     * @param name of a named ledger; null for the main ledger, as at first. If the node does not know the name, each request fails.
+     */
+    public synchronized void selectLedger(final String name) {
+        ledger = name;
+    }
+
+    /** Sends a request for the selected ledger. */
+    private void sendToLedger(
+            final BiFunction<MutableDirectBuffer, MessageHeaderEncoder, MessageEncoderFlyweight> request)
+            throws IOException {
+        if (ledger == null) {
+            send(request);
+            return;
+        }
+        final byte[] name = ledger.getBytes(UTF_8);
+        final byte[] content = Requests.encode(request);
+        send((buffer, header) -> new ForLedgerEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .putName(name, 0, name.length)
+                .putRequest(content, 0, content.length));
     }
 
     /** Waits for an answer with a template. */
@@ -270,7 +305,7 @@ public final class NodeClient implements AutoCloseable {
      * @throws IOException if the node does not answer, or does not allow it.
      */
     public synchronized String status() throws IOException {
-        send((buffer, header) -> new GetStatusEncoder().wrapAndApplyHeader(buffer, 0, header));
+        sendToLedger((buffer, header) -> new GetStatusEncoder().wrapAndApplyHeader(buffer, 0, header));
         return new String(answerInParts(ANSWER_MS), UTF_8);
     }
 
@@ -336,11 +371,78 @@ public final class NodeClient implements AutoCloseable {
      * @throws IOException if the node does not answer, does not allow it, or does not use the ledger.
      */
     public synchronized StateProof state(final boolean isLatest) throws IOException {
-        send((buffer, header) -> new GetStateEncoder()
+        sendToLedger((buffer, header) -> new GetStateEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .isLatest(isLatest ? BooleanType.T : BooleanType.F));
+        return checkedState(Requests.LEDGER_MS + ANSWER_MS);
+    }
+
+    /**
+     * Returns the latest state for some keys, after checking its proof. If a transaction has locked one of them, the node ends it first.
+     *
+     * @param key      the key, or the start of the keys.
+     * @param isPrefix whether it is the start.
+     * @return a state in which these keys have all changes that have succeeded before.
+     * @throws IOException if the node does not answer, does not allow it, or does not use the ledger.
+     */
+    public synchronized StateProof latest(final byte[] key, final boolean isPrefix) throws IOException {
+        if (ledger == null) { // the main ledger has no transactions
+            return state(true);
+        }
+        sendToLedger((buffer, header) -> new GetResolvedStateEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .isPrefix(isPrefix ? BooleanType.T : BooleanType.F)
+                .putKey(key, 0, key.length));
+        return checkedState(3 * Requests.LEDGER_MS + ANSWER_MS); // a state, the transactions, and another state
+    }
+
+    /**
+     * Returns the named ledgers, in the order of their creation. The main ledger must be selected.
+     *
+     * @param isLatest as for {@link #state}.
+     * @throws IOException if the node does not answer, does not allow it, or does not use the ledger.
+     */
+    public synchronized List<LedgerDefinition> ledgers(final boolean isLatest) throws IOException {
         try {
-            final StateProof proof = StateProof.parse(answerInParts(Requests.LEDGER_MS + ANSWER_MS));
+            return LedgerDefinition.all(new CertifiedMap(state(isLatest).state(), this::frame));
+        } catch (final UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** Lets the node create a named ledger, see {@link VenationNode#createLedger}. */
+    public synchronized int createLedger(final String name, final List<NodeId> members, final Epoch.Trust trust)
+            throws IOException {
+        final byte[] ids = Requests.bytes(members);
+        final byte[] text = name.getBytes(UTF_8);
+        send((buffer, header) -> new CreateLedgerEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .trustsNobody(trust == Epoch.Trust.NOBODY ? BooleanType.T : BooleanType.F)
+                .putNodes(ids, 0, ids.length)
+                .putName(text, 0, text.length));
+        return new LedgerCreatedDecoder()
+                .wrapAndApplyHeader(
+                        answer(LedgerCreatedDecoder.TEMPLATE_ID, Requests.MEMBERS_MS + ANSWER_MS),
+                        0,
+                        new MessageHeaderDecoder())
+                .missingCount();
+    }
+
+    /** Submits a command, and waits for its receipt. The caller checks it. */
+    synchronized CommitReceipt submitForReceipt(final byte[] command, final long timeoutMs) throws IOException {
+        sendToLedger((buffer, header) -> new SubmitForReceiptEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .putCommand(command, 0, command.length));
+        try {
+            return CommitReceipt.parse(answerInParts(timeoutMs));
+        } catch (final IllegalArgumentException e) {
+            throw new IOException("the node has sent a wrong receipt: " + e.getMessage(), e);
+        }
+    }
+
+    private StateProof checkedState(final long timeoutMs) throws IOException {
+        try {
+            final StateProof proof = StateProof.parse(answerInParts(timeoutMs));
             proof.check();
             return proof;
         } catch (final IllegalArgumentException e) {
@@ -359,7 +461,7 @@ public final class NodeClient implements AutoCloseable {
         final byte[] bytes = new byte[ReceiptLayout.DIGEST_LENGTH];
         digest.write(bytes, 0);
         try {
-            send((buffer, header) ->
+            sendToLedger((buffer, header) ->
                     new GetFrameEncoder().wrapAndApplyHeader(buffer, 0, header).putDigest(bytes, 0, bytes.length));
             final StateFrameDecoder answer = new StateFrameDecoder()
                     .wrapAndApplyHeader(
@@ -387,7 +489,7 @@ public final class NodeClient implements AutoCloseable {
      *                     ledger does not answer, the command can still take effect.
      */
     public synchronized Submission submit(final byte... command) throws IOException {
-        send((buffer, header) ->
+        sendToLedger((buffer, header) ->
                 new SubmitEncoder().wrapAndApplyHeader(buffer, 0, header).putCommand(command, 0, command.length));
         final SubmittedDecoder submitted = new SubmittedDecoder()
                 .wrapAndApplyHeader(
@@ -409,7 +511,7 @@ public final class NodeClient implements AutoCloseable {
      * @throws IOException if the node does not answer, does not allow it, does not use the ledger, or refuses the change.
      */
     public synchronized int putProvisional(final byte[] key, final byte[] value) throws IOException {
-        send((buffer, header) -> ProvisionalRequests.put(buffer, header, key, value));
+        sendToLedger((buffer, header) -> ProvisionalRequests.put(buffer, header, key, value));
         return (int) new ProvisionalPutDecoder()
                 .wrapAndApplyHeader(
                         answer(ProvisionalPutDecoder.TEMPLATE_ID, Requests.LEDGER_MS + ANSWER_MS),
@@ -425,7 +527,7 @@ public final class NodeClient implements AutoCloseable {
      * @throws IOException if the node does not answer, does not allow it, or does not use the ledger.
      */
     public synchronized ProvisionalEntries provisional(final byte... prefix) throws IOException {
-        send((buffer, header) -> ProvisionalRequests.get(buffer, header, prefix));
+        sendToLedger((buffer, header) -> ProvisionalRequests.get(buffer, header, prefix));
         return ProvisionalRequests.decode(answerInParts(ANSWER_MS));
     }
 
@@ -441,7 +543,7 @@ public final class NodeClient implements AutoCloseable {
      */
     public synchronized int replaceMembers(final List<NodeId> nodes, final Epoch.Trust trust) throws IOException {
         final byte[] ids = Requests.bytes(nodes);
-        send((buffer, header) -> new ReplaceMembersEncoder()
+        sendToLedger((buffer, header) -> new ReplaceMembersEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .trustsNobody(trust == Epoch.Trust.NOBODY ? BooleanType.T : BooleanType.F)
                 .putNodes(ids, 0, ids.length));
@@ -465,7 +567,7 @@ public final class NodeClient implements AutoCloseable {
      */
     public synchronized RecoveryPlan recover(final List<NodeId> nodes, final boolean isConfirmed) throws IOException {
         final byte[] ids = Requests.bytes(nodes);
-        send((buffer, header) -> new RecoverEncoder()
+        sendToLedger((buffer, header) -> new RecoverEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .isConfirmed(isConfirmed ? BooleanType.T : BooleanType.F)
                 .putNodes(ids, 0, ids.length));

@@ -152,7 +152,7 @@ public final class NodeContext {
 
     /**
      * Does the same with the state machine of {@code venation node start}: a {@link io.venation.cam.StoreLedger}, which contains the map of
-     * the users and the places of the stored frames.
+     * the users and the places of the stored frames. The node then also runs the named ledgers, see {@link VenationNode#createLedger}.
      *
      * @return this.
      */

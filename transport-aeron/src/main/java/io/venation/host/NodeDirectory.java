@@ -1,6 +1,7 @@
 package io.venation.host;
 
 import io.venation.ledger.Epoch;
+import io.venation.ledger.LedgerDefinition;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.security.KeyDirectory;
@@ -43,6 +44,9 @@ import java.util.concurrent.ConcurrentHashMap;
  *   lock               locked by the system while the node runs
  * </pre>
  *
+ * <p>A named ledger has its own {@code keys/epoch}, {@code ledger/}, {@code epochs}, {@code consensus} and {@code evidence/}. Their names end
+ * with its name and the start of its id, for example {@code ledger-paris-5f1c09a2b7e3d481/}.
+ *
  * <p>Except for changes of these states, each file is replaced as a whole. Any thread.
  */
 public final class NodeDirectory {
@@ -57,6 +61,8 @@ public final class NodeDirectory {
     private static final String ENTRY = "entry";
     private static final String LOCK = "lock";
     private static final int KEY_LENGTH = 32;
+    /** Digits of the id of a ledger in the names of its files. */
+    private static final int ID_LENGTH = 16;
     /** Bytes before a state or a change: its length and its hash. */
     static final int RECORD_HEADER_LENGTH = Integer.BYTES + ReceiptLayout.DIGEST_LENGTH;
 
@@ -68,6 +74,8 @@ public final class NodeDirectory {
 
     private final Path path;
     private final KeyDirectory keys;
+    /** End of the names of the files of a ledger. Empty for the main ledger. */
+    private final String suffix;
 
     /**
      * Describes a directory, which need not exist.
@@ -76,8 +84,24 @@ public final class NodeDirectory {
      * @param keys the directory at {@link #keysIn}.
      */
     public NodeDirectory(final Path path, final KeyDirectory keys) {
+        this(path, keys, "");
+    }
+
+    private NodeDirectory(final Path path, final KeyDirectory keys, final String suffix) {
         this.path = path;
         this.keys = keys;
+        this.suffix = suffix;
+    }
+
+    /** Returns this directory with the files of a named ledger, instead of those of the main ledger. */
+    NodeDirectory of(final LedgerDefinition ledger) {
+        return new NodeDirectory(
+                path, keys, "-" + ledger.name() + "-" + ledger.id().toString().substring(0, ID_LENGTH));
+    }
+
+    /** Returns the directory for the logs and the state of the ledger. */
+    Path ledger() {
+        return path.resolve("ledger" + suffix);
     }
 
     /**
@@ -124,7 +148,7 @@ public final class NodeDirectory {
 
     /** Returns the directory for proofs against other nodes. */
     Path evidence() {
-        return path.resolve(EVIDENCE);
+        return path.resolve(EVIDENCE + suffix);
     }
 
     /** Returns the path of the directory. */
@@ -291,17 +315,17 @@ public final class NodeDirectory {
 
     /** Returns the last epoch of the ledger in which this node was a member, or null. */
     Epoch joinedEpoch() throws IOException {
-        final byte[] file = read(JOINED_EPOCH);
+        final byte[] file = read(JOINED_EPOCH + suffix);
         try {
             return file == null ? null : Epoch.parse(file);
         } catch (final IllegalArgumentException e) {
-            throw damaged(JOINED_EPOCH);
+            throw damaged(JOINED_EPOCH + suffix);
         }
     }
 
     /** Records that this node is a member of an epoch, before it becomes one. */
     void joinedEpoch(final Epoch epoch) throws IOException {
-        replace(JOINED_EPOCH, epoch.toBytes());
+        replace(JOINED_EPOCH + suffix, epoch.toBytes());
     }
 
     /** Returns the encoded state of a protocol, or null if there is none. */
@@ -320,7 +344,7 @@ public final class NodeDirectory {
      * <p>A loss of power can damage only the last change, because each change is durable before the next one is written.
      */
     List<byte[]> states(final String protocol) throws IOException {
-        final byte[] file = read(protocol);
+        final byte[] file = read(protocol + suffix);
         final List<byte[]> all = new ArrayList<>();
         int offset = 0;
         while (file != null && offset < file.length) {
@@ -330,7 +354,7 @@ public final class NodeDirectory {
             final long end = (long) offset + RECORD_HEADER_LENGTH + length;
             if (length < 0 || end > file.length || !isRecord(file, offset, (int) end)) {
                 if (all.isEmpty() || length > 0 && end < file.length && !isEmpty(file, offset + Integer.BYTES)) {
-                    throw damaged(protocol);
+                    throw damaged(protocol + suffix);
                 }
                 break;
             }
@@ -357,7 +381,7 @@ public final class NodeDirectory {
     }
 
     void state(final String protocol, final byte[] state) throws IOException {
-        StoreFiles.PLAIN.replace(path.resolve(protocol), toRecord(state));
+        StoreFiles.PLAIN.replace(path.resolve(protocol + suffix), toRecord(state));
     }
 
     /**
@@ -366,7 +390,7 @@ public final class NodeDirectory {
      * @param offset length of the file before. If the last call has failed, repeat it with the same offset.
      */
     void change(final String protocol, final byte[] change, final long offset) throws IOException {
-        final Path file = path.resolve(protocol);
+        final Path file = path.resolve(protocol + suffix);
         try (FileChannel channel = StoreFiles.open(file, StandardOpenOption.WRITE)) {
             StoreFiles.write(channel, toRecord(change), offset);
             StoreFiles.PLAIN.force(file, channel);

@@ -1,6 +1,8 @@
 package io.venation.host;
 
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -12,9 +14,21 @@ import org.agrona.ErrorHandler;
  * methods.
  */
 final class NodeThread implements AutoCloseable {
+    /** Is the result of a call that the thread no longer runs. */
+    static final class ClosedException extends IllegalStateException {
+        private static final long serialVersionUID = 1L;
+
+        ClosedException() {
+            super("the node is closed");
+        }
+    }
+
     private final Runnable afterEach;
     private final ErrorHandler errors;
     private final ScheduledThreadPoolExecutor executor;
+    /** Results of the calls that have not begun. */
+    private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
+
     private volatile Thread thread;
 
     /**
@@ -54,12 +68,26 @@ final class NodeThread implements AutoCloseable {
         };
         if (Thread.currentThread() == thread) {
             passing.run();
-        } else if (executor.isShutdown()) {
-            result.completeExceptionally(new IllegalStateException("the node is closed"));
         } else {
-            run(passing);
+            waiting.add(result);
+            run(() -> {
+                if (waiting.remove(result)) {
+                    passing.run();
+                }
+            });
+            if (executor.isShutdown()) {
+                failWaiting();
+            }
         }
         return result;
+    }
+
+    private void failWaiting() {
+        for (final CompletableFuture<?> result : waiting) {
+            if (waiting.remove(result)) {
+                result.completeExceptionally(new ClosedException());
+            }
+        }
     }
 
     /** Runs an action after a time in ms. Does nothing if the node is closed. */
@@ -87,12 +115,13 @@ final class NodeThread implements AutoCloseable {
     /** Prevents all later actions. The last action calls this method at its end, because it interrupts the thread. */
     void end() {
         executor.shutdownNow();
+        failWaiting();
     }
 
     /** Waits for the current action. No later one runs. */
     @Override
     public void close() {
-        executor.shutdownNow();
+        end();
         executor.close();
     }
 }

@@ -5,15 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.venation.cam.StoreCommand;
 import io.venation.codec.cluster.PrepareEncoder;
 import io.venation.codec.node.BooleanType;
+import io.venation.codec.node.CreateLedgerDecoder;
 import io.venation.codec.node.FailureDecoder;
 import io.venation.codec.node.FailureEncoder;
+import io.venation.codec.node.ForLedgerDecoder;
 import io.venation.codec.node.GetFrameDecoder;
 import io.venation.codec.node.GetProvisionalDecoder;
+import io.venation.codec.node.GetResolvedStateDecoder;
 import io.venation.codec.node.GetStateDecoder;
 import io.venation.codec.node.GetStatusDecoder;
 import io.venation.codec.node.GetWorkDecoder;
 import io.venation.codec.node.JoinDecoder;
 import io.venation.codec.node.JoinedEncoder;
+import io.venation.codec.node.LedgerCreatedEncoder;
 import io.venation.codec.node.MembersReplacedEncoder;
 import io.venation.codec.node.MessageHeaderDecoder;
 import io.venation.codec.node.MessageHeaderEncoder;
@@ -27,11 +31,13 @@ import io.venation.codec.node.ReplaceMembersDecoder;
 import io.venation.codec.node.StateFrameEncoder;
 import io.venation.codec.node.StatusEncoder;
 import io.venation.codec.node.SubmitDecoder;
+import io.venation.codec.node.SubmitForReceiptDecoder;
 import io.venation.codec.node.SubmittedEncoder;
 import io.venation.codec.node.TellDecoder;
 import io.venation.codec.node.ToldEncoder;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.Ledger;
+import io.venation.ledger.LedgerDefinition;
 import io.venation.ledger.LedgerState;
 import io.venation.ledger.Outcome;
 import io.venation.ledger.StateProof;
@@ -44,12 +50,15 @@ import io.venation.security.Permission;
 import io.venation.security.TrustedNode;
 import io.venation.security.TrustedNodes;
 import io.venation.session.ControlText;
+import io.venation.tree.TreeDamageException;
+import io.venation.tree.TreeNodeLayout;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -74,9 +83,18 @@ final class Requests {
     /** Time for the signatures of other members, if their users want the same change now. */
     private static final long SIGNERS_MS = 2_000;
 
+    static final String NO_STATE = "no node has provided the state of the ledger. Try again";
+
     private static final int PART_LENGTH = 32_768;
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final Runnable NOTHING = () -> {};
+    private static final String UNKNOWN_REQUEST = "the node does not know this request. Does it run an older version?";
+
+    /** Work that sends its own answer. */
+    @FunctionalInterface
+    private interface Task {
+        void run() throws IOException;
+    }
 
     private final VenationNode node;
     private final NodeDirectory directory;
@@ -127,10 +145,35 @@ final class Requests {
             return NOTHING;
         }
         return switch (header.templateId()) {
-            case GetStatusDecoder.TEMPLATE_ID ->
-                () -> node.status()
-                        .thenAccept(status -> Thread.startVirtualThread(
-                                () -> sendInParts(output, node.format(status).getBytes(UTF_8))));
+            case GetStatusDecoder.TEMPLATE_ID -> () -> sendStatus(output, node.status());
+            case CreateLedgerDecoder.TEMPLATE_ID -> {
+                final CreateLedgerDecoder create = new CreateLedgerDecoder().wrapAndApplyHeader(message, 0, header);
+                final Epoch.Trust trust = trust(create.trustsNobody());
+                final List<NodeId> nodes = members(create.nodesLength(), create::getNodes, trust);
+                final String name = name(create.nameLength(), create::getName);
+                yield onOtherThread(output, () -> {
+                    final int missingCount = node.createLedger(name, nodes, trust);
+                    send(
+                            output,
+                            (buffer, to) -> new LedgerCreatedEncoder()
+                                    .wrapAndApplyHeader(buffer, 0, to)
+                                    .missingCount((short) missingCount));
+                });
+            }
+            case ForLedgerDecoder.TEMPLATE_ID -> {
+                final ForLedgerDecoder selection = new ForLedgerDecoder().wrapAndApplyHeader(message, 0, header);
+                final String name = name(selection.nameLength(), selection::getName);
+                final UnsafeBuffer request =
+                        new UnsafeBuffer(bytes(selection.requestLength(), message.capacity(), selection::getRequest));
+                final ClusterLedger ledger;
+                try {
+                    ledger = node.ledger(name);
+                } catch (final IOException e) {
+                    fail(output, e.getMessage());
+                    yield NOTHING;
+                }
+                yield decode(ledger, output, request, header.wrap(request, 0));
+            }
             case TellDecoder.TEMPLATE_ID -> {
                 final TellDecoder tell = new TellDecoder().wrapAndApplyHeader(message, 0, header);
                 final long deadlineMs = tell.deadlineMs();
@@ -149,7 +192,9 @@ final class Requests {
             }
             case GetStateDecoder.TEMPLATE_ID,
                     GetFrameDecoder.TEMPLATE_ID,
+                    GetResolvedStateDecoder.TEMPLATE_ID,
                     SubmitDecoder.TEMPLATE_ID,
+                    SubmitForReceiptDecoder.TEMPLATE_ID,
                     PutProvisionalDecoder.TEMPLATE_ID,
                     GetProvisionalDecoder.TEMPLATE_ID,
                     ReplaceMembersDecoder.TEMPLATE_ID,
@@ -164,10 +209,38 @@ final class Requests {
                 yield decode(ledger, output, message, header);
             }
             default -> {
-                fail(output, "the node does not know this request. Does it run an older version?");
+                fail(output, UNKNOWN_REQUEST);
                 yield NOTHING;
             }
         };
+    }
+
+    private void sendStatus(final MessageOutput output, final CompletableFuture<NodeStatus> status) {
+        status.thenAccept(known -> Thread.startVirtualThread(
+                () -> sendInParts(output, node.format(known).getBytes(UTF_8))));
+    }
+
+    private static Epoch.Trust trust(final BooleanType trustsNobody) {
+        return trustsNobody == BooleanType.T ? Epoch.Trust.NOBODY : Epoch.Trust.MEMBERS;
+    }
+
+    /** Decodes the members of an epoch. */
+    private static List<NodeId> members(final int length, final ControlText.Getter getter, final Epoch.Trust trust)
+            throws IOException {
+        final List<NodeId> nodes = nodes(length, getter);
+        if (!trust.allows(nodes.size())) {
+            throw new IOException("nodes: " + nodes.size() + " cannot keep the ledger");
+        }
+        return nodes;
+    }
+
+    /** Decodes the name of a ledger. */
+    private static String name(final int length, final ControlText.Getter getter) throws IOException {
+        final String name = new String(bytes(length, TreeNodeLayout.MAX_KEY_LENGTH, getter), UTF_8);
+        if (!LedgerDefinition.isName(name)) {
+            throw new IOException("the name of a ledger must have " + LedgerDefinition.NAME_RULE);
+        }
+        return name;
     }
 
     /** Returns whether a request for the ledger comes from a user of the network's store. */
@@ -198,18 +271,38 @@ final class Requests {
                                 .wrapAndApplyHeader(message, 0, header)
                                 .isLatest()
                         == BooleanType.T;
-                return onOtherThread(() -> {
+                return onOtherThread(output, () -> {
                     final StateProof known = isLatest ? null : ledger.proof();
-                    if (known != null) {
-                        sendInParts(output, known.toBytes());
-                    } else { // an empty command changes nothing, and its receipt contains the latest state
-                        answer(
-                                output,
-                                ledger.submit(new UnsafeBuffer(new byte[0]), true),
-                                outcome -> sendInParts(
-                                        output, ledger.proof(outcome.receipt()).toBytes()));
-                    }
+                    sendInParts(output, (known == null ? ledger.latest() : known).toBytes());
                 });
+            }
+            case GetResolvedStateDecoder.TEMPLATE_ID -> {
+                final GetResolvedStateDecoder get =
+                        new GetResolvedStateDecoder().wrapAndApplyHeader(message, 0, header);
+                final boolean isPrefix = get.isPrefix() == BooleanType.T;
+                final byte[] key = bytes(get.keyLength(), TreeNodeLayout.MAX_KEY_LENGTH, get::getKey);
+                return onOtherThread(output, () -> {
+                    final StateProof proof = ledger == node.ledger()
+                            ? ledger.latest()
+                            : node.namedLedgers().latest(ledger, key, isPrefix);
+                    sendInParts(output, proof.toBytes());
+                });
+            }
+            case GetStatusDecoder.TEMPLATE_ID -> {
+                return () -> sendStatus(output, node.status(ledger));
+            }
+            case SubmitForReceiptDecoder.TEMPLATE_ID -> {
+                final SubmitForReceiptDecoder submit =
+                        new SubmitForReceiptDecoder().wrapAndApplyHeader(message, 0, header);
+                final UnsafeBuffer command =
+                        new UnsafeBuffer(bytes(submit.commandLength(), Ledger.COMMAND_LIMIT, submit::getCommand));
+                return onOtherThread(
+                        output,
+                        () -> sendInParts(
+                                output,
+                                await(ledger.submit(command, true), ledger.arguments())
+                                        .receipt()
+                                        .toBytes()));
             }
             case GetFrameDecoder.TEMPLATE_ID -> {
                 final GetFrameDecoder request = new GetFrameDecoder().wrapAndApplyHeader(message, 0, header);
@@ -223,6 +316,7 @@ final class Requests {
                 return onOtherThread(() -> {
                     final long startNs = System.nanoTime();
                     answer(
+                            ledger,
                             output,
                             ledger.submit(new UnsafeBuffer(command), withReceipt),
                             outcome -> sendOutcome(output, outcome, System.nanoTime() - startNs));
@@ -231,6 +325,7 @@ final class Requests {
             case PutProvisionalDecoder.TEMPLATE_ID -> {
                 final ProvisionalRequests.Put put = ProvisionalRequests.put(message, header);
                 return onOtherThread(() -> answer(
+                        ledger,
                         output,
                         ledger.putProvisional(put.key(), put.value()),
                         count -> send(
@@ -250,27 +345,29 @@ final class Requests {
                 final List<NodeId> nodes = nodes(recover.nodesLength(), recover::getNodes);
                 return onOtherThread(() -> recover(new LedgerRecovery(node, ledger), output, nodes, isConfirmed));
             }
-            default -> {
+            case ReplaceMembersDecoder.TEMPLATE_ID -> {
                 final ReplaceMembersDecoder replace =
                         new ReplaceMembersDecoder().wrapAndApplyHeader(message, 0, header);
-                final Epoch.Trust trust =
-                        replace.trustsNobody() == BooleanType.T ? Epoch.Trust.NOBODY : Epoch.Trust.MEMBERS;
-                final List<NodeId> nodes = nodes(replace.nodesLength(), replace::getNodes);
-                if (!trust.allows(nodes.size())) {
-                    throw new IOException("nodes: " + nodes.size() + " cannot keep the ledger");
-                }
+                final Epoch.Trust trust = trust(replace.trustsNobody());
+                final List<NodeId> nodes = members(replace.nodesLength(), replace::getNodes, trust);
                 return onOtherThread(() -> {
-                    if (trust == Epoch.Trust.NOBODY && node.usesStore()) {
+                    if (trust == Epoch.Trust.NOBODY && node.usesStore() && ledger == node.ledger()) {
                         fail(output, "this node runs with --store, so its network needs members that trust each other");
+                    } else if (!ledger.allows(trust)) {
+                        fail(output, "this ledger was created with --trust nobody, which cannot change. Omit --trust");
                     } else if (ledger.epoch().members().contains(node.id().digest())) {
                         replaceMembers(ledger, output, nodes, trust);
                     } else {
                         fail(
                                 output,
                                 "only a member of the ledger can change the members. Run the command at one of them. List them:"
-                                        + " venation ledger members");
+                                        + " venation ledger members" + ledger.arguments());
                     }
                 });
+            }
+            default -> {
+                fail(output, UNKNOWN_REQUEST);
+                return NOTHING;
             }
         }
     }
@@ -278,7 +375,7 @@ final class Requests {
     /** Sends a frame of the ledger's state, or a failure if it is null. */
     static void sendStateFrame(final MessageOutput output, final byte[] frame) {
         if (frame == null) {
-            fail(output, "no node has provided the state of the ledger. Try again");
+            fail(output, NO_STATE);
         } else {
             send(
                     output,
@@ -342,15 +439,39 @@ final class Requests {
 
     /** The ledger has a thread of its own, for which the node must not wait. */
     private static Runnable onOtherThread(final Runnable action) {
-        return () -> Thread.startVirtualThread(action);
+        return () -> Thread.startVirtualThread(() -> {
+            try {
+                action.run();
+            } catch (final CompletionException e) {
+                if (!(e.getCause() instanceof NodeThread.ClosedException)) { // otherwise the connection ends too
+                    throw e;
+                }
+            }
+        });
+    }
+
+    /** Does the same, and sends the message of a failure to the user. */
+    private static Runnable onOtherThread(final MessageOutput output, final Task task) {
+        return onOtherThread(() -> {
+            try {
+                task.run();
+            } catch (final IOException e) {
+                fail(output, e.getMessage());
+            } catch (final TreeDamageException e) {
+                fail(output, NO_STATE);
+            }
+        });
     }
 
     /** Waits for a result of the ledger, and passes it on or sends its failure. */
     private static <T> void answer(
-            final MessageOutput output, final CompletableFuture<T> result, final Consumer<T> onResult) {
+            final ClusterLedger ledger,
+            final MessageOutput output,
+            final CompletableFuture<T> result,
+            final Consumer<T> onResult) {
         final T value;
         try {
-            value = await(result);
+            value = await(result, ledger.arguments());
         } catch (final IOException e) {
             fail(output, e.getMessage());
             return;
@@ -364,12 +485,18 @@ final class Requests {
      * @throws IOException if it fails, or does not arrive. The message is one line for the user.
      */
     static <T> T await(final CompletableFuture<T> result) throws IOException {
+        return await(result, "");
+    }
+
+    /** Does the same for any ledger, whose {@link ClusterLedger#arguments} the message then contains. */
+    static <T> T await(final CompletableFuture<T> result, final String arguments) throws IOException {
         try {
             return result.get(LEDGER_MS, TimeUnit.MILLISECONDS);
         } catch (final TimeoutException e) {
             throw new IOException(
                     "the ledger does not answer, because too few of its members run, or they cannot reach each other. A command can"
-                            + " still take effect later. If members are lost for good: venation ledger recover",
+                            + " still take effect later. If members are lost for good: venation ledger recover"
+                            + arguments,
                     e);
         } catch (final ExecutionException e) {
             throw new IOException(e.getCause().getMessage(), e);

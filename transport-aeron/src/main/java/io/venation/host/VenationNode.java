@@ -3,6 +3,7 @@ package io.venation.host;
 import io.venation.cam.StoreLedger;
 import io.venation.host.NodeContext.Broadcast;
 import io.venation.ledger.Epoch;
+import io.venation.ledger.LedgerDefinition;
 import io.venation.ledger.StateMachine;
 import io.venation.node.Message;
 import io.venation.node.Payload;
@@ -93,6 +94,8 @@ public final class VenationNode implements AutoCloseable {
     private volatile List<Digest> neighbours = List.of();
     /** Null if the node has none. */
     private volatile ClusterLedger ledger;
+    /** Null if the main ledger has another state machine than that of {@link NodeContext#ledger()}. */
+    private volatile NamedLedgers named;
     /** Null if the node does not use it. */
     private volatile NetworkStore store;
     /** Null if the node admits no guests. */
@@ -213,6 +216,10 @@ public final class VenationNode implements AutoCloseable {
                 ledger.chooseMembers(this::zoneOf, context.ledgerTrust);
             }
         }
+        if (context.usesLedger) {
+            named = new NamedLedgers(ledger, directory.keys().key(), errors);
+            named.poll();
+        }
         if (context.usesStore) {
             store = NetworkStore.launch(
                     this,
@@ -302,11 +309,15 @@ public final class VenationNode implements AutoCloseable {
             return null;
         }
         if (Requests.isRequest(message)) {
-            return requests.decode(from, output, message);
+            return requests.decode(from, output, new UnsafeBuffer(message, 0, length));
         }
         final Digest node = from.id().digest();
         if (!members.isKnown(from)) {
             throw new IOException(from.name() + " is not a member of the network");
+        }
+        if (named != null && NamedLedgers.isFor(message)) {
+            named.receive(node, message, length);
+            return null;
         }
         if (ledger != null && LedgerMessages.isFor(message)) {
             ledger.messages().receive(node, message, length);
@@ -418,6 +429,18 @@ public final class VenationNode implements AutoCloseable {
         return ledger != null && ledger.isProtected(node);
     }
 
+    /** Returns the main ledger and the named ones. */
+    private Stream<ClusterLedger> ledgers() {
+        return Stream.concat(Stream.ofNullable(ledger), named == null ? Stream.empty() : named.all());
+    }
+
+    /** Returns what all ledgers know about other nodes. */
+    private Map<Digest, String> ofAllLedgers(final Function<ClusterLedger, Map<Digest, String>> findings) {
+        final Map<Digest, String> all = new HashMap<>();
+        ledgers().map(findings).forEach(found -> found.forEach(all::putIfAbsent));
+        return all;
+    }
+
     /** Returns why a new node cannot join the network with its options, or null. */
     String refusal(final boolean wantsStore, final boolean trustsNobody) {
         if (wantsStore && (context.ledgerTrust == Epoch.Trust.NOBODY || ledger != null && ledger.trustsNobody())) {
@@ -472,7 +495,7 @@ public final class VenationNode implements AutoCloseable {
         return context.statusFormat.apply(status);
     }
 
-    private NodeStatus currentStatus(final StoreStatus stored) {
+    private NodeStatus currentStatus(final StoreStatus stored, final ClusterLedger selected) {
         final List<Member> all = overlay == null ? List.of() : overlay.members();
         final Map<Digest, String> problems = new HashMap<>();
         for (final Member member : all) {
@@ -487,11 +510,11 @@ public final class VenationNode implements AutoCloseable {
                 all,
                 overlay == null ? Map.of() : overlay.neighbours(),
                 problems,
-                ledger == null ? Map.of() : ledger.lies(),
-                ledger == null ? Map.of() : ledger.invalidMessages(),
+                ofAllLedgers(ClusterLedger::lies),
+                ofAllLedgers(ClusterLedger::invalidMessages),
                 overlay == null ? Map.of() : overlay.suspected(),
-                ledger == null ? List.of() : ledger.plannedChanges(),
-                ledger == null ? null : ledger.leader(),
+                selected == null ? List.of() : selected.plannedChanges(),
+                selected == null ? null : selected.leader(),
                 visitor != null ? visitor.status() : admission == null ? null : admission.status(),
                 stored,
                 List.copyOf(recent));
@@ -538,12 +561,65 @@ public final class VenationNode implements AutoCloseable {
     }
 
     /**
-     * Returns the ledger of the network.
+     * Returns the main ledger of the network.
      *
      * @return null if {@link NodeContext#ledger} has not been called.
      */
     public ClusterLedger ledger() {
         return ledger;
+    }
+
+    /**
+     * Returns a named ledger. It keeps a map, and accepts the commands of an {@link io.venation.ledger.OrderedMap}. The node closes it.
+     *
+     * @param name of the ledger. If this node does not know it yet, the method waits for up to three seconds.
+     * @throws IOException if there is no such ledger, or if {@link NodeContext#ledger()} has not been called.
+     */
+    public ClusterLedger ledger(final String name) throws IOException {
+        return namedLedgers().find(name);
+    }
+
+    /**
+     * Creates a named ledger, and waits until it works. This node must be a member of the main ledger. If the ledger exists with the same first
+     * members, nothing changes.
+     *
+     * @param name    see {@link LedgerDefinition#NAME_RULE}.
+     * @param members its first ones. Only {@link ClusterLedger#replaceMembers} changes them.
+     * @param trust   whom they trust. It determines the possible numbers of members.
+     * @return 0 if the ledger works. If the members of the main ledger do not trust each other, the number of those that must still make the
+     *     same call.
+     * @throws IOException if the ledger cannot be created, or does not answer. The message is one line for the user.
+     */
+    public int createLedger(final String name, final List<NodeId> members, final Epoch.Trust trust) throws IOException {
+        return namedLedgers().create(name, members, trust);
+    }
+
+    /**
+     * Returns the object that changes and reads several named ledgers together. The node closes it.
+     *
+     * @throws IOException if {@link NodeContext#ledger()} has not been called.
+     */
+    public Transactions transactions() throws IOException {
+        return namedLedgers().transactions();
+    }
+
+    /** Returns the UDP ports that the members of a named ledger use if they trust each other, as distances from the port of a node. */
+    public static List<Integer> portOffsets(final LedgerDefinition named) {
+        return new ClusterStreams(named.number())
+                .logPorts()
+                .map(port -> port - ClusterSite.PORT)
+                .boxed()
+                .toList();
+    }
+
+    /** Returns the named ledgers. Waits while they start. */
+    NamedLedgers namedLedgers() throws IOException {
+        await(ledgerStarted);
+        if (named == null) {
+            throw new IOException(
+                    "the node has no named ledgers. Start it with --ledger: venation node start --ledger");
+        }
+        return named;
     }
 
     /**
@@ -617,15 +693,20 @@ public final class VenationNode implements AutoCloseable {
      * second.
      */
     public CompletableFuture<NodeStatus> status() {
+        return status(ledger);
+    }
+
+    /** Does the same, with the leader and the planned changes of a certain ledger. */
+    CompletableFuture<NodeStatus> status(final ClusterLedger selected) {
         final NetworkStore current = store;
         final CompletableFuture<StoreStatus> stored =
                 current == null ? CompletableFuture.completedFuture(null) : current.status();
-        return stored.thenCompose(known -> thread.call(() -> currentStatus(known)));
+        return stored.thenCompose(known -> thread.call(() -> currentStatus(known, selected)));
     }
 
     /** Stops the node. The others notice it after some seconds. */
     @Override
     public void close() {
-        CloseHelper.quietCloseAll(visitor, store, ledger, listener, peers, thread, host, lock);
+        CloseHelper.quietCloseAll(visitor, store, named, ledger, listener, peers, thread, host, lock);
     }
 }

@@ -2,6 +2,7 @@ package io.venation.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
@@ -11,10 +12,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(1_800)
 final class TryCommandTest {
@@ -160,6 +165,42 @@ final class TryCommandTest {
                 venation: get: add a key
                 venation: jump: unknown command. Use put, get, delete, kill, start, stop, cont, cut, heal or quit
                 """, run.err());
+    }
+
+    @Test
+    void shouldMoveMoneyAsTold() throws Exception {
+        final CommandRun run = Forked.withInput("""
+                run 1
+                kill client
+                run
+                put colour green
+                quit
+                """.getBytes(UTF_8), "try", "bank", "--port", "0");
+        assertEquals(0, run.exitCode(), run::toString);
+        assertLinesMatch(
+                List.of(
+                        "4 nodes keep 2 ledgers with 1,000 accounts each\\. Page: http://127\\.0\\.0\\.1:\\d+/",
+                        "[\\d,]+ transfers, \\d+ of them retried; the total was right in all \\d+ reads",
+                        "\\d transfers were unfinished: \\d committed, \\d aborted, after \\d+\\.\\d s"),
+                run.out().lines().toList());
+        assertEquals("""
+                venation: run: add the number of seconds, from 1 to 3600
+                venation: put: unknown command. Use run, kill, start, stop, cont, cut, heal or quit
+                """, run.err());
+    }
+
+    /** {@code .ci/run} does the same for 20 s. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ledger", "cut", "strangers", "bank", "network"})
+    @EnabledIfSystemProperty(named = "venation.try.seconds", matches = ".+")
+    @Timeout(value = 2, unit = TimeUnit.HOURS)
+    void shouldSurviveTwoHundredFaults(final String scenario) throws Exception {
+        for (int faultCount = 0; faultCount < 200; ) {
+            final CommandRun run = Forked.withInput(
+                    new byte[0], "try", scenario, "--port", "0", "--seconds", String.valueOf(SECONDS), "--json");
+            assertEquals(0, run.exitCode(), run::toString);
+            faultCount += (int) JSON.std.mapFrom(run.out()).get("faults");
+        }
     }
 
     @Test

@@ -100,13 +100,14 @@ final class ClusterSiteTest {
                 new byte[1],
                 member.name(),
                 other.name());
-        other.allow(Set.of(member.name()));
-        member.allow(Set.of(other.name()));
-        final int clients = EpochMember.client(member.name(), new Epoch(1, 0, List.of(new Digest(1, 0, 0, 0))))
+        other.allow(ClusterStreams.MAIN, Set.of(member.name()));
+        member.allow(ClusterStreams.MAIN, Set.of(other.name()));
+        final int clients = EpochMember.client(
+                        member.name(), ClusterStreams.MAIN, new Epoch(1, 0, List.of(new Digest(1, 0, 0, 0))))
                 .ingressStreamId();
         final String channel = ClusterSite.channel(member.name(), ClusterSite.PORT, TERM_LENGTH);
         try (EmbeddedDriver driver = launch(member);
-                ClusterSite _ = new ClusterSite(driver, member.name(), directory, errors::add);
+                ClusterSite _ = startSite(driver, member);
                 EmbeddedDriver otherDriver = launch(other);
                 AeronArchive local = AeronArchive.connect(archive(driver, IPC, IPC));
                 Subscription received = driver.aeron().addSubscription(channel, clients);
@@ -115,7 +116,7 @@ final class ClusterSiteTest {
             record(driver, local);
             assertTrue(hasRecording(remote));
 
-            member.allow(Set.of(member.name()));
+            member.allow(ClusterStreams.MAIN, Set.of(member.name()));
             remote.archiveProxy().purgeRecording(RECORDING_ID, 1, remote.controlSessionId());
             final ExclusivePublication again =
                     publish(otherDriver, member, remote.context().controlRequestStreamId());
@@ -128,6 +129,12 @@ final class ClusterSiteTest {
         assertEquals(List.of(), errors);
     }
 
+    private ClusterSite startSite(final EmbeddedDriver driver, final NodeChannels node) {
+        final ClusterSite site = new ClusterSite(driver, node.name(), ClusterStreams.MAIN, directory, errors::add);
+        site.startArchive();
+        return site;
+    }
+
     /** If the disk is full, the start of a member fails, and leaves such a file. */
     @Test
     void shouldStartAMemberIfItsMarkIsEmpty() throws Exception {
@@ -135,7 +142,7 @@ final class ClusterSiteTest {
         final Epoch epoch = new Epoch(1, 0, List.of(new Digest(1, 0, 0, 0)));
         final EncryptedClusterTest.CountingService service = new EncryptedClusterTest.CountingService();
         try (EmbeddedDriver driver = launch(node);
-                ClusterSite site = new ClusterSite(driver, node.name(), directory, errors::add)) {
+                ClusterSite site = new ClusterSite(driver, node.name(), ClusterStreams.MAIN, directory, errors::add)) {
             EpochMember.makeLog(site, epoch);
             final Path marks =
                     site.marks(EpochMember.directory(site, epoch).getName()).toPath();

@@ -137,7 +137,7 @@ final class EncryptedClusterTest {
         ClusterMember(final ChannelNodes channels, final String name, final Path directory) throws IOException {
             driver = EmbeddedDriver.launch(
                     LineOptions.ofProperties(), EmbeddedDriver.LOCAL_SILENCE_NS, new DatagramKeys(), channels);
-            site = new ClusterSite(driver, name, directory, this::onError);
+            site = new ClusterSite(driver, name, ClusterStreams.MAIN, directory, this::onError);
             member = new EpochMember(site, epoch, service, () -> {});
         }
 
@@ -187,7 +187,7 @@ final class EncryptedClusterTest {
 
         private void join() throws Exception {
             await(() -> members.stream().allMatch(name -> node.channels().address(name) != null));
-            node.channels().allow(Set.copyOf(members));
+            node.channels().allow(ClusterStreams.MAIN, Set.copyOf(members));
             member = new ClusterMember(node.channels(), node.channels().name(), directory);
         }
 
@@ -238,7 +238,7 @@ final class EncryptedClusterTest {
     }
 
     private void connect(final ClusterNode node) {
-        client = AeronCluster.connect(EpochMember.client(node.node.channels().name(), epoch)
+        client = AeronCluster.connect(EpochMember.client(node.node.channels().name(), ClusterStreams.MAIN, epoch)
                 .aeron(node.member.driver.aeron())
                 .egressChannel(ClusterSite.channel(node.node.channels().name(), ClusterSite.PORT, "1m"))
                 .egressListener((sessionId, timeMs, buffer, offset, length, header) ->

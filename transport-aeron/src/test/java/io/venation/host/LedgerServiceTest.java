@@ -30,15 +30,17 @@ final class LedgerServiceTest {
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[DataHeaderFlyweight.HEADER_LENGTH]);
         final Header header = new Header(0, Integer.SIZE);
         header.buffer(buffer);
-        new LedgerService(null, null, epoch).onSessionMessage(session, 0, buffer, 0, 1, header);
+        new LedgerService(null, null, ClusterStreams.MAIN, epoch).onSessionMessage(session, 0, buffer, 0, 1, header);
     }
 
     /** A hostile node can tell the leader to send the answers to the stream on which it receives commands. */
     @Test
     void shouldNotAnswerItself() {
-        assertDoesNotThrow(() -> receive(EpochMember.client("any", epoch).ingressStreamId()));
+        assertDoesNotThrow(() ->
+                receive(EpochMember.client("any", ClusterStreams.MAIN, epoch).ingressStreamId()));
         assertThrows(
                 IllegalStateException.class,
-                () -> receive(EpochMember.client("any", epoch).egressStreamId()));
+                () -> receive(
+                        EpochMember.client("any", ClusterStreams.MAIN, epoch).egressStreamId()));
     }
 }

@@ -3,6 +3,7 @@ package io.venation.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -17,6 +18,18 @@ final class NodeThreadTest {
         try (thread) {
             assertEquals(1, thread.call(() -> thread.call(() -> 1).join()).get(20, TimeUnit.SECONDS));
         }
+    }
+
+    @Test
+    void shouldFailACallThatWaitsWhenTheThreadEnds() {
+        final CompletableFuture<Void> isQueued = new CompletableFuture<>();
+        thread.run(() -> {
+            isQueued.join();
+            thread.end();
+        });
+        final CompletableFuture<Integer> result = thread.call(() -> 1);
+        isQueued.complete(null);
+        assertThrows(CompletionException.class, result::join);
     }
 
     @Test

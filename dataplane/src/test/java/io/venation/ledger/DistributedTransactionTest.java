@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-final class TransactionExampleTest {
+final class DistributedTransactionTest {
     private final World world = new World(42, EnumSet.noneOf(Fault.class), null);
     private final Map<Digest, Host> hosts = new HashMap<>();
 
@@ -32,7 +32,10 @@ final class TransactionExampleTest {
                     store,
                     kernels,
                     mapStore -> new TransactionMap(
-                            mapStore, founding.network(), Set.of(EpochHistory.network(other, other)), world::isValid),
+                            mapStore,
+                            founding.network(),
+                            Set.of(EpochHistory.network(Epoch.ofFounder(other), other)),
+                            world::isValid),
                     others,
                     clusters,
                     List::of);
@@ -56,7 +59,6 @@ final class TransactionExampleTest {
             final byte[] seen = null;
             final byte[] less = {90};
             final byte[] more = {110};
-            // begin transfer
             final TransactionClient client = new TransactionClient(host);
             final Digest paris = client.add(parisLedger, parisLedger::history);
             final Digest tokyo = client.add(tokyoLedger, tokyoLedger::history);
@@ -65,7 +67,6 @@ final class TransactionExampleTest {
                     .put(paris, account, less)
                     .put(tokyo, account, more)
                     .run(outcomes::add);
-            // end transfer
             world.run(20_000);
             new DistributedTransaction(client)
                     .put(tokyo, account, null)
