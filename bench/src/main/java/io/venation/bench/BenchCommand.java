@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
             BenchWorkCommand.class,
             BenchLedgerCommand.class,
             BenchCutCommand.class,
+            BenchTransactionsCommand.class,
             BenchNetworkCommand.class,
             BenchTreeCommand.class,
             BenchStoreCommand.class,
