@@ -34,7 +34,7 @@ final class BankLoad {
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long POLL_MS = 10;
 
-    /** What a client does. */
+    /** The work of a client. */
     @FunctionalInterface
     interface Operation {
         /** Begins the operation of a client. It runs {@code onEnd} on any thread. */

@@ -201,10 +201,35 @@ final class BankTransfers {
         for (final Account account : accounts) {
             addEdges(account, later);
         }
-        later.forEach((transfer, successors) -> later.keySet().stream()
-                .filter(other -> transfer.endedNs < other.startedNs)
-                .forEach(successors::add));
-        return hasCycle(later) ? "no order of the transfers explains their results" : null;
+        if (hasCycle(withRealTime(later, null))) {
+            return "no order of the transfers explains their results";
+        }
+        return later.keySet().stream().anyMatch(read -> read.writes.isEmpty() && hasCycle(withRealTime(later, read)))
+                ? "no order of the transfers explains a read"
+                : null;
+    }
+
+    /**
+     * Returns the edges between the transfers that write, and adds those from each one to all that began after its end.
+     *
+     * @param read null, or a {@link ConsistentRead} to add. It can show the later of two independent transfers without
+     *     the earlier one. So only its own start and end count then.
+     */
+    private static Map<Transfer, Set<Transfer>> withRealTime(
+            final Map<Transfer, Set<Transfer>> later, final Transfer read) {
+        final List<Transfer> included = later.keySet().stream()
+                .filter(transfer -> transfer == read || !transfer.writes.isEmpty())
+                .toList();
+        final Map<Transfer, Set<Transfer>> edges = new HashMap<>();
+        for (final Transfer transfer : included) {
+            final Set<Transfer> successors = new HashSet<>(later.get(transfer));
+            included.stream()
+                    .filter(other -> transfer.endedNs < other.startedNs)
+                    .filter(other -> read == null || read == transfer || read == other)
+                    .forEach(successors::add);
+            edges.put(transfer, successors);
+        }
+        return edges;
     }
 
     /** Adds an edge from each transfer to those that have replaced or read its value, or replaced one that it has read. */
