@@ -2,6 +2,7 @@ package io.venation.cli;
 
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
+import io.venation.security.CipherWarmUp;
 import io.venation.security.KeyDirectory;
 import io.venation.security.TrustedNode;
 import io.venation.session.NodeConnections;
@@ -95,7 +96,8 @@ final class NetworkOption {
     }
 
     /**
-     * Returns the keys for connections from or to an address. The address of the listener decides.
+     * Returns the keys for connections from or to an address. The address of the listener decides. Outside loopback, this
+     * method also starts the {@link CipherWarmUp}.
      *
      * @param address of the listener.
      * @param danger  what others can do without keys, a verb phrase for a warning; null for no warning.
@@ -119,6 +121,9 @@ final class NetworkOption {
                                 + danger);
             }
             return null;
+        }
+        if (!isLoopback) {
+            CipherWarmUp.start();
         }
         if (keys == null) {
             keys = password.open(Console.of(spec), directory());
