@@ -81,7 +81,11 @@ final class NamedLedgerCommandTest {
     }
 
     private String output(final String node, final String line) {
-        final CommandRun run = ledger(node, line);
+        CommandRun run = ledger(node, line);
+        while (run.err()
+                .contains("too few of its members run")) { // after a restart, they can need longer to elect a leader
+            run = ledger(node, line);
+        }
         assertEquals(0, run.exitCode(), run::toString);
         return run.out();
     }
