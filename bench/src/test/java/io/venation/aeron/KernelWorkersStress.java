@@ -53,8 +53,18 @@ public final class KernelWorkersStress {
     /** Uses one worker for the life of the JVM. Each test waits until its task is finished. */
     public abstract static class HandedOver {
         private static final KernelWorkers WORKERS = new KernelWorkers("stress", 1);
+        /** The last tasks. They are fewer than the places in the queue of the worker. */
+        private static final KernelTask[] SUBMITTED = new KernelTask[32];
 
+        private static int next;
+
+        /** Never fills the queue. Otherwise this thread would run the task, with the kernels that the worker is using. */
         static void submit(final KernelTask task) {
+            while (SUBMITTED[next] != null && !SUBMITTED[next].isDone()) {
+                Thread.yield();
+            }
+            SUBMITTED[next] = task;
+            next = (next + 1) % SUBMITTED.length;
             WORKERS.submit(task);
         }
 
