@@ -1,5 +1,6 @@
 package io.venation.cli;
 
+import io.venation.aeron.EmbeddedDriver;
 import io.venation.cli.BankHistory.Value;
 import io.venation.host.Transactions;
 import io.venation.ledger.ConsistentRead;
@@ -64,9 +65,16 @@ final class BankClient implements AutoCloseable {
         this.history = history;
         final AtomicInteger next = new AtomicInteger(ThreadLocalRandom.current().nextInt(nodes.size()));
         transactions = Transactions.connect(
-                () -> nodes.get(next.getAndIncrement() % nodes.size()).connect(), Throwable::printStackTrace);
+                () -> nodes.get(next.getAndIncrement() % nodes.size()).connect(), BankClient::report);
         for (int i = 0; i < ledgers.length; i++) { // if this fails, no connection is open
             ledgers[i] = transactions.ledger(LEDGERS.get(i));
+        }
+    }
+
+    /** Reports an error, unless it is the effect of a fault that the trial has injected. */
+    private static void report(final Throwable error) {
+        if (!(error instanceof IOException)) {
+            EmbeddedDriver.logError(error);
         }
     }
 

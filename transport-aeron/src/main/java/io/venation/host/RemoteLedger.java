@@ -17,11 +17,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
 
 /**
  * A named ledger, as a process that is no node uses it. It checks all receipts and states against the definition of the ledger. If a
@@ -45,6 +47,10 @@ final class RemoteLedger implements Ledger, AutoCloseable {
 
     private final LedgerDefinition definition;
     private final Transactions.Connector connector;
+    private final ErrorHandler errors;
+    /** Whether a failure was reported since the last receipt. */
+    private final AtomicBoolean isReported = new AtomicBoolean();
+
     private final Semaphore permits = new Semaphore(CONNECTION_LIMIT, true);
     private final Set<NodeClient> open = ConcurrentHashMap.newKeySet();
     private final Queue<NodeClient> idle = new ConcurrentLinkedQueue<>();
@@ -54,7 +60,8 @@ final class RemoteLedger implements Ledger, AutoCloseable {
     /** Time for a receipt. It doubles after a failure, so that a slow ledger can answer too. */
     private volatile long patienceMs = FIRST_PATIENCE_MS;
 
-    RemoteLedger(final LedgerDefinition definition, final Transactions.Connector connector) {
+    RemoteLedger(final LedgerDefinition definition, final Transactions.Connector connector, final ErrorHandler errors) {
+        this.errors = errors;
         this.definition = definition;
         this.connector = connector;
         history = Founding.history(definition.first(), definition.nonce());
@@ -120,6 +127,7 @@ final class RemoteLedger implements Ledger, AutoCloseable {
                 return sent;
             });
             patienceMs = FIRST_PATIENCE_MS;
+            isReported.set(false);
             return new Outcome(
                     receipt.applied().height(),
                     receipt.applied().index(),
@@ -127,6 +135,12 @@ final class RemoteLedger implements Ledger, AutoCloseable {
                     receipt);
         } catch (final IOException e) {
             patienceMs = Math.min(2 * timeoutMs, Requests.LEDGER_MS);
+            if (timeoutMs == Requests.LEDGER_MS
+                    && !isClosed
+                    && !isReported.getAndSet(true)) { // several failures in a row
+                errors.onError(new IOException(
+                        definition.name() + ": transactions wait for this ledger: " + e.getMessage(), e));
+            }
             LockSupport.parkNanos(RETRY_NS);
             return Outcome.UNKNOWN;
         }

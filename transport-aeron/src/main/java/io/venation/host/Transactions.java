@@ -110,17 +110,18 @@ public final class Transactions implements AutoCloseable {
      * Uses the named ledgers from a process that is no node. If a connection fails, transactions continue on another one.
      *
      * @param connector opens up to eight connections for each ledger.
-     * @param errors    receives the exceptions of the thread, also those of the receivers of outcomes.
+     * @param errors    receives the exceptions of callbacks. If five requests for a ledger fail in a row, it also receives the reason, as an
+     *                  {@link IOException}. The transactions continue to try.
      * @return the object. Close it.
      * @throws IOException if the node does not answer, or does not allow it.
      */
     public static Transactions connect(final Connector connector, final ErrorHandler errors) throws IOException {
-        final Transactions transactions = new Transactions(errors, known -> known.addRemote(connector));
-        transactions.addRemote(connector);
+        final Transactions transactions = new Transactions(errors, known -> known.addRemote(connector, errors));
+        transactions.addRemote(connector, errors);
         return transactions;
     }
 
-    private void addRemote(final Connector connector) throws IOException {
+    private void addRemote(final Connector connector, final ErrorHandler errors) throws IOException {
         final List<LedgerDefinition> definitions;
         try (NodeClient node = connector.connect()) {
             definitions = node.ledgers(false);
@@ -128,7 +129,7 @@ public final class Transactions implements AutoCloseable {
         synchronized (remote) {
             for (final LedgerDefinition definition : definitions) {
                 if (!isClosed && !ledgers.containsKey(definition.id())) {
-                    final RemoteLedger ledger = new RemoteLedger(definition, connector);
+                    final RemoteLedger ledger = new RemoteLedger(definition, connector, errors);
                     remote.add(ledger);
                     add(definition, ledger, ledger::history, ledger::latest);
                 }

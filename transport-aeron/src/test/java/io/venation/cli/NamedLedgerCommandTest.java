@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
@@ -237,6 +238,36 @@ final class NamedLedgerCommandTest {
         while (!AbandonedTransaction.run(
                 node.ledger("paris"), paris, node.ledger("tokyo"), tokyo, ACCOUNT, value.getBytes(UTF_8), commits)) {
             Thread.sleep(20); // the last one still has its lock, or the node has aborted this one
+        }
+    }
+
+    @Test
+    void shouldReportWhyATransactionWaits() throws Exception {
+        final VenationNode node = launch("a");
+        node.createLedger("paris", List.of(node.id()), Epoch.Trust.MEMBERS);
+        final Path path = folder.resolve("a");
+        final NodeDirectory directory =
+                new NodeDirectory(path, new KeyDirectory(NodeDirectory.keysIn(path), new char[0]));
+        final AtomicBoolean isCut = new AtomicBoolean();
+        final CompletableFuture<Throwable> reported = new CompletableFuture<>();
+        final Transactions.Connector connector = () -> {
+            if (isCut.get()) {
+                throw new IOException("the line is cut");
+            }
+            return RunningNodeOption.connect(directory, node.address(), true);
+        };
+        try (Transactions transactions = Transactions.connect(connector, reported::complete)) {
+            final Digest paris = transactions.ledger("paris");
+            final CompletableFuture<TransactionOutcome> outcome = new CompletableFuture<>();
+            isCut.set(true);
+            new DistributedTransaction(transactions.client())
+                    .put(paris, ACCOUNT, ACCOUNT)
+                    .run(outcome::complete);
+            assertEquals(
+                    "paris: transactions wait for this ledger: the line is cut",
+                    reported.get().getMessage());
+            isCut.set(false);
+            assertEquals(TransactionOutcome.Kind.COMMITTED, outcome.get().kind());
         }
     }
 
