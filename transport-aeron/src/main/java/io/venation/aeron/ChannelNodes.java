@@ -15,6 +15,12 @@ import java.net.InetSocketAddress;
  */
 public interface ChannelNodes {
     /**
+     * Stands for the address of a node that is not known at present. A channel to that node opens, and delivers nothing. Aeron asks for the
+     * address again every five seconds.
+     */
+    InetSocketAddress UNKNOWN = InetSocketAddress.createUnresolved("unknown", 0);
+
+    /**
      * Returns the keys for the other nodes, and for the node itself.
      *
      * @return from {@link DatagramKeys#ofNodes}.
@@ -25,7 +31,7 @@ public interface ChannelNodes {
      * Returns the address of a node. The node itself binds its sockets there.
      *
      * @param node name in a channel.
-     * @return with a host that need not be resolved; null if there is no such node.
+     * @return with a host that need not be resolved; {@link #UNKNOWN}; or null if this is not the name of a node.
      */
     InetSocketAddress address(String node);
 

@@ -10,6 +10,8 @@ import java.util.regex.Pattern;
 /** Finds the addresses of nodes in channels. Each address keeps the name of its node, so the endpoints can find its keys. */
 final class NodeResolver extends DefaultNameResolver {
     private static final Pattern NODE_PORT = Pattern.compile("(.+):([1-9][0-9]?)");
+    /** Receives the datagrams for a node with an unknown address, on this machine. See RFC 863. */
+    private static final int DISCARD_PORT = 9;
 
     private final ChannelNodes nodes;
 
@@ -21,7 +23,11 @@ final class NodeResolver extends DefaultNameResolver {
     public String lookup(final String endpoint, final String parameter, final boolean isRepeated) {
         final Matcher port = NODE_PORT.matcher(endpoint);
         final InetSocketAddress first = port.matches() ? nodes.address(port.group(1)) : null;
-        return first == null ? endpoint : port.group(1) + ":" + (first.getPort() + Integer.parseInt(port.group(2)) - 1);
+        if (first == null) {
+            return endpoint;
+        }
+        final boolean isKnown = !first.equals(ChannelNodes.UNKNOWN);
+        return port.group(1) + ":" + (isKnown ? first.getPort() + Integer.parseInt(port.group(2)) - 1 : DISCARD_PORT);
     }
 
     @Override
@@ -30,11 +36,17 @@ final class NodeResolver extends DefaultNameResolver {
         if (node == null) {
             return super.resolve(name, parameter, isRepeated);
         }
-        final InetAddress address = super.resolve(node.getHostString(), parameter, isRepeated);
+        final InetAddress address = node.equals(ChannelNodes.UNKNOWN)
+                ? ownAddress()
+                : super.resolve(node.getHostString(), parameter, isRepeated);
         try {
             return address == null ? null : InetAddress.getByAddress(name, address.getAddress());
         } catch (final UnknownHostException e) {
             throw new IllegalStateException(e); // the length of an address is valid
         }
+    }
+
+    private InetAddress ownAddress() {
+        return nodes.source().isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : nodes.source();
     }
 }

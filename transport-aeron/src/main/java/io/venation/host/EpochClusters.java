@@ -1,5 +1,6 @@
 package io.venation.host;
 
+import io.venation.aeron.ChannelNodes;
 import io.venation.codec.cluster.ReceiptEncoder;
 import io.venation.ledger.Clusters;
 import io.venation.ledger.CommitReceipt;
@@ -39,7 +40,8 @@ final class EpochClusters implements Clusters {
     /** Most nodes in {@link #invalidMessages}. */
     private static final int INVALID_LIMIT = 1_000;
 
-    private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(10);
+    /** Time for the overlay to learn the addresses of new members. */
+    private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(3);
     /** Time between two messages to the next members. */
     private static final long PREPARE_MS = 100;
     /** Time for an attempt to begin the next epoch. */
@@ -259,15 +261,15 @@ final class EpochClusters implements Clusters {
     }
 
     /**
-     * Returns whether this node knows the addresses of all members, or has waited for ten seconds. The network may have forgotten a
-     * member that is gone.
+     * Returns whether this node knows the addresses of all members, or has waited for three seconds. The network may have forgotten a
+     * member that is gone. The cluster also works without an address, but needs up to five seconds to use a new one.
      */
     private boolean areKnown(final Epoch epoch) {
         if (epoch.number() > waitEpoch) {
             waitEpoch = epoch.number();
             waitNs = clock.nanoTime();
         }
-        return EpochMember.names(epoch).stream().allMatch(member -> channels.address(member) != null)
+        return EpochMember.names(epoch).stream().map(channels::address).noneMatch(ChannelNodes.UNKNOWN::equals)
                 || clock.nanoTime() - waitNs > WAIT_NS;
     }
 
@@ -414,7 +416,9 @@ final class EpochClusters implements Clusters {
         final InetSocketAddress address = channels.address(name);
         site.errors()
                 .onError(new IOException("the ledger is split since a recovery: "
-                        + (address == null ? name : address.getHostString() + ":" + address.getPort())
+                        + (address.equals(ChannelNodes.UNKNOWN)
+                                ? name
+                                : address.getHostString() + ":" + address.getPort())
                         + " keeps another one. Stop the nodes of one side, and let them join again with empty"
                         + " directories"));
     }

@@ -65,7 +65,7 @@ final class NodeChannels implements ChannelNodes {
         }
         try {
             final String address = addresses.apply(NodeId.parse(node).digest());
-            return address == null ? null : Peers.parse(address);
+            return address == null ? UNKNOWN : Peers.parse(address);
         } catch (final IllegalArgumentException e) {
             return null; // the host of another channel
         }

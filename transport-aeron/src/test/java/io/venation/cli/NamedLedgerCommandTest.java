@@ -128,11 +128,17 @@ final class NamedLedgerCommandTest {
         assertEquals("red\n", output("b", "get colour --latest --ledger lima"));
     }
 
-    /** A member that has missed a whole term of a leader copies it from the archive of another member. */
+    /**
+     * A member that has missed a whole term of a leader copies it from the archive of another member. The others have forgotten its address,
+     * and must elect a leader without it.
+     */
     @Test
     void shouldLetAMemberCatchUp() throws Exception {
         final VenationNode a = launch("a");
         VenationNode b = launch("b");
+        output("b", "put colour white"); // so both have written the state of the overlay
+        final byte[] ofA = Files.readAllBytes(folder.resolve("a/overlay"));
+        final byte[] ofB = Files.readAllBytes(folder.resolve("b/overlay"));
         final VenationNode c = launch("c");
         a.createLedger("paris", List.of(a.id(), b.id(), c.id()), Epoch.Trust.MEMBERS);
         output("c", "put colour red --ledger paris");
@@ -140,6 +146,8 @@ final class NamedLedgerCommandTest {
         output("a", "put colour green --ledger paris");
         a.close();
         b.close();
+        Files.write(folder.resolve("a/overlay"), ofA);
+        Files.write(folder.resolve("b/overlay"), ofB);
         launch("a", a.address());
         b = launch("b", b.address());
         output("a", "put colour blue --ledger paris");
