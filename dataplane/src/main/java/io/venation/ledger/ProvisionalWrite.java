@@ -15,16 +15,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A change of an {@link OrderedMap} that a node has made without a majority. {@link MergedWrites} adds it to the map of the ledger later.
  *
  * <p>The order of these writes is the same at all nodes. A write comes after those that its writer had seen.
- *
- * @param writer   id of the writer. It begins with the first half of the node's id. The rest is random for each start of the node, so a
- *                 lost counter does no harm.
- * @param clock    the write itself, and the writes that the writer had seen.
- * @param key      up to {@link #KEY_LIMIT} bytes.
- * @param value    up to 1,024 bytes; null to delete the key.
- * @param replaced value that the writer has seen before; null if the key had none.
  */
-record ProvisionalWrite(Digest writer, VectorClock clock, byte[] key, byte[] value, byte[] replaced)
-        implements Comparable<ProvisionalWrite> {
+final class ProvisionalWrite implements Comparable<ProvisionalWrite> {
     /** Longest key, so that the key of a {@link WriteConflict} is not too long. */
     static final int KEY_LIMIT = TreeNodeLayout.MAX_KEY_LENGTH - WriteConflict.OVERHEAD;
     /** Most counters in a clock, so that the write fits into a command. */
@@ -32,11 +24,32 @@ record ProvisionalWrite(Digest writer, VectorClock clock, byte[] key, byte[] val
 
     private static final byte[] NOTHING = {};
     private static final Comparator<ProvisionalWrite> ORDER = Comparator.<ProvisionalWrite>comparingLong(
-                    write -> write.clock.sum())
+                    write -> write.sum)
             .thenComparing(ProvisionalWrite::writer)
             .thenComparingLong(ProvisionalWrite::counter);
 
-    ProvisionalWrite {
+    private final Digest writer;
+    private final VectorClock clock;
+    private final byte[] key;
+    private final byte[] value;
+    private final byte[] replaced;
+    /** From the clock, because each comparison needs this field and the next one. */
+    private final long counter;
+
+    private final long sum;
+
+    /**
+     * Creates a write.
+     *
+     * @param writer   id of the writer. It begins with the first half of the node's id. The rest is random for each start of the node, so a
+     *                 lost counter does no harm.
+     * @param clock    the write itself, and the writes that the writer had seen.
+     * @param key      up to {@link #KEY_LIMIT} bytes.
+     * @param value    up to 1,024 bytes; null to delete the key.
+     * @param replaced value that the writer has seen before; null if the key had none.
+     */
+    ProvisionalWrite(
+            final Digest writer, final VectorClock clock, final byte[] key, final byte[] value, final byte[] replaced) {
         if (key.length > KEY_LIMIT
                 || value != null && value.length > TreeNodeLayout.MAX_VALUE_LENGTH
                 || replaced != null && replaced.length > TreeNodeLayout.MAX_VALUE_LENGTH
@@ -45,11 +58,38 @@ record ProvisionalWrite(Digest writer, VectorClock clock, byte[] key, byte[] val
             throw new IllegalArgumentException(
                     "key.length=" + key.length + ": the write is too long, or has no number");
         }
+        this.writer = writer;
+        this.clock = clock;
+        this.key = key;
+        this.value = value;
+        this.replaced = replaced;
+        counter = clock.get(writer);
+        sum = clock.sum();
+    }
+
+    Digest writer() {
+        return writer;
+    }
+
+    VectorClock clock() {
+        return clock;
+    }
+
+    byte[] key() {
+        return key;
+    }
+
+    byte[] value() {
+        return value;
+    }
+
+    byte[] replaced() {
+        return replaced;
     }
 
     /** Returns the number of the write. The writer counts its writes from 1. */
     long counter() {
-        return clock.get(writer);
+        return counter;
     }
 
     @Override

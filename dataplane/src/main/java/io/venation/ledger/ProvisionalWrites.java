@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -58,6 +59,9 @@ public class ProvisionalWrites {
      */
     private static final int WINDOW = 256;
 
+    /** The ledger counts as merging for this time after its last progress. */
+    private static final long MERGING_NS = TimeUnit.SECONDS.toNanos(1);
+
     private static final int ID_LENGTH = ReceiptLayout.DIGEST_LENGTH + Long.BYTES;
     private static final int PART_LENGTH = TreeNodeLayout.MAX_VALUE_LENGTH;
 
@@ -94,6 +98,9 @@ public class ProvisionalWrites {
     /** By writer: number of its last write that this state contains. */
     private final Map<Digest, Long> merged = new HashMap<>();
 
+    /** When a new state has last contained more of them. */
+    private long mergedNs;
+
     /** Null before the first write since the start of this node. */
     private Digest writer;
 
@@ -117,6 +124,8 @@ public class ProvisionalWrites {
     private int sentCount;
     /** The writes that the ledger has merged for this node. */
     private VectorClock sent = VectorClock.EMPTY;
+    /** When it has last done so. */
+    private long sentNs;
 
     /** Creates an object without writes. The arguments are those of the {@link LedgerNode}. */
     ProvisionalWrites(
@@ -136,6 +145,8 @@ public class ProvisionalWrites {
         this.ledger = ledger;
         entries = new OrderedMap(store);
         certified = new OrderedMap(store);
+        mergedNs = host.nanoTime() - MERGING_NS;
+        sentNs = mergedNs;
     }
 
     /** Reads the writes of the run before. Call this method after the start of the protocol. */
@@ -255,7 +266,12 @@ public class ProvisionalWrites {
         }
         base = head.state();
         certified.open(ReplicatedStateMachine.applicationRoot(store, base));
+        final Map<Digest, Long> before = Map.copyOf(merged);
         merged.clear();
+        if (before.entrySet().stream()
+                .anyMatch(last -> MergedWrites.last(certified::get, last.getKey()) > last.getValue())) {
+            mergedNs = host.nanoTime();
+        }
         branch.removeMerged(this::merged);
         for (final ProvisionalWrite write : latest.removeMerged(this::merged)) {
             store(write, false);
@@ -404,9 +420,18 @@ public class ProvisionalWrites {
         for (final Digest id : announced.counters().keySet()) {
             own = last(id) == 0 ? own : own.with(id, last(id));
         }
-        if (!own.covers(announced) && requested.add(from)) {
+        if (!own.covers(announced) && !isOvertaken(announced.sum() - own.sum()) && requested.add(from)) {
             host.send(from, new BranchMessage.Want(own));
         }
+    }
+
+    /**
+     * Returns whether so many missing writes arrive sooner through the ledger, because another node is merging them. If that stops, the next
+     * announcement causes a request.
+     */
+    private boolean isOvertaken(final long missingCount) {
+        final long nowNs = host.nanoTime();
+        return missingCount > WINDOW && nowNs - mergedNs < MERGING_NS && nowNs - sentNs >= MERGING_NS;
     }
 
     private void send(final Digest to, final VectorClock has) {
@@ -458,6 +483,7 @@ public class ProvisionalWrites {
     private void onOutcome(final ProvisionalWrite write, final Outcome outcome) {
         if (outcome.result().length > 0 && outcome.result()[0] == OrderedMap.DONE) {
             sent = sent.with(write.writer(), write.counter());
+            sentNs = host.nanoTime();
         } else { // another node has sent it before
             unsent.clear();
             return;

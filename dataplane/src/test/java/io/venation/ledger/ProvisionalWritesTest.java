@@ -126,6 +126,22 @@ final class ProvisionalWritesTest {
         world.divide(Map.of(nodes.get(0), 1, nodes.get(1), 1));
     }
 
+    /** While the ledger merges many writes, nodes do not copy them. They must continue if the merging node stops. */
+    @Test
+    void shouldMergeManyWritesIfTheirWriterStopsMeanwhile() {
+        final int count = 2_000;
+        cutOffTheFirstTwo();
+        for (int i = 0; i < count; i++) {
+            assertTrue(node(1).provisionalWrites().put(("key " + i).getBytes(US_ASCII), new byte[1], known -> {}));
+        }
+        await(() -> node(2).provisionalWrites().waitingCount() == count);
+        world.divide(Map.of(nodes.get(1), 1));
+        await(() -> certified(node(4)).size() > 1);
+        world.divide(Map.of(nodes.get(0), 1));
+        assertTrue(certified(node(4)).size() < count, "the merge has not ended");
+        await(() -> certified(node(4)).size() == 1 + count);
+    }
+
     @Test
     void shouldShowTheSameValuesOnEachSideOfACut() {
         cutOffTheFirstTwo();
