@@ -358,6 +358,13 @@ public class BankScenario implements Scenario {
                 transaction.expect(branches.get(account.ledger()).id, new byte[] {account.key()}, value));
         transfer.writes.forEach((account, value) ->
                 transaction.put(branches.get(account.ledger()).id, new byte[] {account.key()}, value));
+        final byte[][] id = {null};
+        transaction.onAttempt(next -> id[0] = process.isRunning() ? next : id[0]);
+        world.after(world.random().nextLong(LONGEST_LIFE_MS), () -> {
+            if (id[0] != null && transfer.outcome == null && !process.isRunning()) {
+                ask(world, id[0], transfer);
+            }
+        });
         transaction.run(outcome -> {
             unfinished.remove(transfer);
             transfer.end(concluded(outcome), world.nanoTime());
@@ -365,6 +372,15 @@ public class BankScenario implements Scenario {
                 transfer(world);
             }
         });
+    }
+
+    /** Lets another client ask for the outcome of a transfer. */
+    private void ask(final World world, final byte[] id, final Transfer transfer) {
+        final Host host = host(world);
+        if (host != null) {
+            DistributedTransaction.ask(
+                    clients.get(host.self()), id, outcome -> transfer.end(concluded(outcome), world.nanoTime()));
+        }
     }
 
     /** Changes one account with a command. Its result can come from a copy of the command, so a failure tells nothing. */
@@ -389,6 +405,7 @@ public class BankScenario implements Scenario {
             return;
         }
         final Transfer transfer = transfers.next(world.nanoTime());
+        transfer.isWithoutLocks = true;
         final Process process = new Process(world, host.self(), Integer.MAX_VALUE);
         unfinished.put(transfer, process);
         final Map<Branch, Long> heights = new HashMap<>();
@@ -422,6 +439,26 @@ public class BankScenario implements Scenario {
         if (!transfers.isTotal(transfer.reads)) {
             violation = "a read shows a wrong total";
         }
+        confirm(world, transfer.reads);
+    }
+
+    /** Confirms the values of a read with a transaction. If it commits, they must fit into the order of all transactions. */
+    private void confirm(final World world, final Map<Account, byte[]> values) {
+        final Host host = host(world);
+        if (host == null) {
+            return;
+        }
+        final Transfer transfer = transfers.next(world.nanoTime());
+        transfer.reads.putAll(values);
+        final DistributedTransaction transaction = new DistributedTransaction(clients.get(host.self()));
+        for (final Account account : transfers.accounts) {
+            transaction.expect(branches.get(account.ledger()).id, new byte[] {account.key()}, values.get(account));
+        }
+        unfinished.put(transfer, new Process(world, host.self(), Integer.MAX_VALUE));
+        transaction.run(outcome -> {
+            unfinished.remove(transfer);
+            transfer.end(concluded(outcome), world.nanoTime());
+        });
     }
 
     @Override

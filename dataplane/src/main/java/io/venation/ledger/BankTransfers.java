@@ -41,6 +41,9 @@ final class BankTransfers {
         /** The values that it writes. */
         final Map<Account, byte[]> writes = new HashMap<>();
 
+        /** Whether it is a {@link ConsistentRead}, and no transaction. */
+        boolean isWithoutLocks;
+
         long endedNs = Long.MAX_VALUE;
         /** Null if its client has stopped, or the transfer has not ended. */
         TransactionOutcome.Kind outcome;
@@ -204,13 +207,13 @@ final class BankTransfers {
         if (hasCycle(withRealTime(later, null))) {
             return "no order of the transfers explains their results";
         }
-        return later.keySet().stream().anyMatch(read -> read.writes.isEmpty() && hasCycle(withRealTime(later, read)))
+        return later.keySet().stream().anyMatch(read -> read.isWithoutLocks && hasCycle(withRealTime(later, read)))
                 ? "no order of the transfers explains a read"
                 : null;
     }
 
     /**
-     * Returns the edges between the transfers that write, and adds those from each one to all that began after its end.
+     * Returns the edges between the commands and transactions, also those that only read. It adds those from each one to all that began after its end.
      *
      * @param read null, or a {@link ConsistentRead} to add. It can show the later of two independent transfers without
      *     the earlier one. So only its own start and end count then.
@@ -218,7 +221,7 @@ final class BankTransfers {
     private static Map<Transfer, Set<Transfer>> withRealTime(
             final Map<Transfer, Set<Transfer>> later, final Transfer read) {
         final List<Transfer> included = later.keySet().stream()
-                .filter(transfer -> transfer == read || !transfer.writes.isEmpty())
+                .filter(transfer -> transfer == read || !transfer.isWithoutLocks)
                 .toList();
         final Map<Transfer, Set<Transfer>> edges = new HashMap<>();
         for (final Transfer transfer : included) {

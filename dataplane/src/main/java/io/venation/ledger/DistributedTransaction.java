@@ -1,5 +1,7 @@
 package io.venation.ledger;
 
+import io.venation.codec.ledger.TransactionStatus;
+import io.venation.ledger.TransactionTable.Participant;
 import io.venation.receipt.Digest;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -44,6 +46,7 @@ public final class DistributedTransaction {
 
     private final TransactionClient client;
     private final SequencedMap<Digest, NavigableMap<byte[], Access>> accesses = new LinkedHashMap<>();
+    private Consumer<byte[]> onAttempt = id -> {};
     private int attemptCount;
 
     /**
@@ -60,9 +63,7 @@ public final class DistributedTransaction {
             throw new IllegalArgumentException("key.length=" + key.length + ": must be at most "
                     + TransactionTable.KEY_LIMIT + ", and the first byte must not be 0");
         }
-        if (!client.has(ledger)) {
-            throw new IllegalArgumentException("ledger=" + ledger + ": the client does not have it");
-        }
+        require(client, ledger);
         return accesses.computeIfAbsent(ledger, id -> new TreeMap<>(Arrays::compareUnsigned))
                 .computeIfAbsent(key.clone(), bytes -> new Access());
     }
@@ -98,9 +99,52 @@ public final class DistributedTransaction {
     }
 
     /**
+     * Reports the id of each attempt, for {@link #ask}. An attempt begins only if the one before has changed nothing.
+     *
+     * @param handler receives 72 bytes on the thread of the client. The attempt begins when the handler returns, so it can first make the
+     *                id durable.
+     * @return this object.
+     */
+    public DistributedTransaction onAttempt(final Consumer<byte[]> handler) {
+        onAttempt = handler;
+        return this;
+    }
+
+    /**
+     * Asks for the outcome of a transaction whose process has stopped. If it is not decided yet, this aborts it, and the outcome is {@code
+     * BUSY}. A minute after the start of the attempt, the outcome can be {@code UNKNOWN}.
+     *
+     * @param client has the ledgers of the transaction. It can be in another process.
+     * @param id     of the last attempt, from {@link #onAttempt}.
+     * @param then   receives the outcome, once.
+     * @throws IllegalArgumentException if the id is malformed, or the client lacks its ledger.
+     */
+    public static void ask(final TransactionClient client, final byte[] id, final Consumer<TransactionOutcome> then) {
+        final Participant home = Participant.parse(id);
+        require(client, home.ledger());
+        client.execute(() -> client.decide(
+                home, (status, receipt) -> then.accept(new TransactionOutcome(kind(status), receipt, 0))));
+    }
+
+    private static void require(final TransactionClient client, final Digest ledger) {
+        if (!client.has(ledger)) {
+            throw new IllegalArgumentException("ledger=" + ledger + ": the client does not have it");
+        }
+    }
+
+    private static TransactionOutcome.Kind kind(final TransactionStatus status) {
+        return switch (status) {
+            case COMMITTED -> TransactionOutcome.Kind.COMMITTED;
+            case FORGOTTEN -> TransactionOutcome.Kind.UNKNOWN;
+            case CONDITION_FAILED -> TransactionOutcome.Kind.CHANGED;
+            default -> TransactionOutcome.Kind.BUSY;
+        };
+    }
+
+    /**
      * Runs the transaction. Call this method once.
      *
-     * @param then receives the outcome, once. If the process stops before, the transaction can still be committed.
+     * @param then receives the outcome, once. If the process stops before, the transaction can still be committed: see {@link #ask}.
      * @throws IllegalArgumentException if there are no changes, or they do not fit into a command.
      */
     public void run(final Consumer<TransactionOutcome> then) {
@@ -118,18 +162,15 @@ public final class DistributedTransaction {
 
     private void attempt(final SequencedMap<Digest, List<byte[]>> commands, final Consumer<TransactionOutcome> then) {
         attemptCount++;
-        new TransactionAttempt(client, commands, (status, receipt) -> {
-            final TransactionOutcome.Kind kind = switch (status) {
-                case COMMITTED -> TransactionOutcome.Kind.COMMITTED;
-                case FORGOTTEN -> TransactionOutcome.Kind.UNKNOWN;
-                case CONDITION_FAILED -> TransactionOutcome.Kind.CHANGED;
-                default -> TransactionOutcome.Kind.BUSY;
-            };
+        final TransactionAttempt attempt = new TransactionAttempt(client, commands, (status, receipt) -> {
+            final TransactionOutcome.Kind kind = kind(status);
             if (kind == TransactionOutcome.Kind.BUSY && attemptCount < ATTEMPT_LIMIT) {
                 client.after(client.random().nextLong(1, LONGEST_PAUSE_MS), () -> attempt(commands, then));
             } else {
                 then.accept(new TransactionOutcome(kind, receipt, attemptCount));
             }
         });
+        onAttempt.accept(attempt.home().toBytes());
+        attempt.prepare();
     }
 }

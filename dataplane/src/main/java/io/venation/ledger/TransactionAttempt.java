@@ -35,7 +35,7 @@ final class TransactionAttempt {
     private boolean isCommitSent;
 
     /**
-     * Starts an attempt.
+     * Creates an attempt that sends nothing before {@link #prepare}.
      *
      * @param client   has the ledgers.
      * @param commands by ledger. The first ledger decides.
@@ -65,7 +65,11 @@ final class TransactionAttempt {
         plan.parts().forEach(part -> ledgers.add(new Participant(part.ledger(), plan.id(part))));
         prepared = new ArrayList<>(Collections.nCopies(ledgers.size(), TransactionStatus.PREPARED));
         receipts = new ArrayList<>(Collections.nCopies(ledgers.size(), null));
-        prepare();
+    }
+
+    /** Returns the home, and the id of this attempt there. */
+    Participant home() {
+        return ledgers.getFirst();
     }
 
     /** Checks that all commands of the transaction fit into the ledgers. The longest one contains the receipt of the decision. */
@@ -84,7 +88,8 @@ final class TransactionAttempt {
         }
     }
 
-    private void prepare() {
+    /** Starts the attempt. */
+    void prepare() {
         missingCount = ledgers.size() - 1;
         if (missingCount == 0) {
             commit();

@@ -5,7 +5,7 @@ package io.venation.ledger;
  *
  * @param kind    what has happened.
  * @param receipt of the decision. It proves the outcome to anyone, except if the kind is {@link Kind#UNKNOWN}.
- * @param attemptCount 1, or more if other transactions had locked the keys.
+ * @param attemptCount 1, or more if other transactions had locked the keys; 0 from {@link DistributedTransaction#ask}.
  */
 public record TransactionOutcome(Kind kind, CommitReceipt receipt, int attemptCount) {
     /** Kinds of outcomes. */
@@ -14,7 +14,7 @@ public record TransactionOutcome(Kind kind, CommitReceipt receipt, int attemptCo
         COMMITTED,
         /** Nothing has changed, because an entry did not have the expected value. Read the values again. */
         CHANGED,
-        /** Nothing has changed, because other transactions used the same keys in all attempts. */
+        /** Nothing has changed, because other transactions used the same keys in all attempts, or because its process has stopped. */
         BUSY,
         /** All changes have happened, or none of them. The ledgers no longer know it. Read the values. */
         UNKNOWN

@@ -5,6 +5,7 @@ import io.venation.codec.ledger.TransactionEntryEncoder;
 import io.venation.codec.ledger.TransactionStatus;
 import io.venation.node.NodeTypes;
 import io.venation.receipt.Digest;
+import io.venation.receipt.ReceiptLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -46,7 +47,23 @@ final class TransactionTable {
      * @param ledger its id.
      * @param id     of the transaction there.
      */
-    record Participant(Digest ledger, TransactionId id) {}
+    record Participant(Digest ledger, TransactionId id) {
+        private static final int LENGTH = 2 * ReceiptLayout.DIGEST_LENGTH + Long.BYTES;
+
+        byte[] toBytes() {
+            final byte[] bytes = Arrays.copyOf(id.toBytes(), LENGTH);
+            ledger.write(bytes, LENGTH - ReceiptLayout.DIGEST_LENGTH);
+            return bytes;
+        }
+
+        static Participant parse(final byte... bytes) {
+            if (bytes.length != LENGTH) {
+                throw new IllegalArgumentException("id.length=" + bytes.length + ": must be " + LENGTH);
+            }
+            return new Participant(
+                    Digest.read(bytes, LENGTH - ReceiptLayout.DIGEST_LENGTH), TransactionId.parse(bytes));
+        }
+    }
 
     /** An entry of the map. */
     record Entry(TransactionStatus status, List<Participant> ledgers) {

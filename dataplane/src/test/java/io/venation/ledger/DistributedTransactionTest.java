@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.venation.node.Host;
 import io.venation.receipt.Digest;
@@ -15,7 +16,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.agrona.collections.MutableInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class DistributedTransactionTest {
     private final World world = new World(42, EnumSet.noneOf(Fault.class), null);
@@ -83,6 +87,58 @@ final class DistributedTransactionTest {
             assertArrayEquals(less, read.get(paris, account));
             assertArrayEquals(more, read.get(tokyo, account));
             assertNull(read.get(tokyo, more));
+        }
+    }
+
+    /** Returns a client for the ledgers of two nodes. It stops after a number of commands. */
+    private TransactionClient client(final Digest first, final Digest second, final int commandCount) {
+        final TransactionClient client = new TransactionClient(hosts.get(first));
+        final MutableInteger left = new MutableInteger(commandCount);
+        for (final Digest node : List.of(first, second)) {
+            final LedgerNode ledger = world.protocol(node, LedgerNode.class);
+            client.add(
+                    (command, offset, length, withReceipt, then) -> {
+                        final boolean isLast = left.decrementAndGet() == 0;
+                        return ledger.submit(command, offset, length, withReceipt, isLast ? outcome -> {} : then);
+                    },
+                    ledger::history);
+        }
+        return client;
+    }
+
+    /** The commands are two introductions, PREPARE and COMMIT. */
+    @ParameterizedTest
+    @CsvSource({"3, 5000, BUSY", "4, 5000, COMMITTED", "3, 70000, UNKNOWN"})
+    void shouldTellAnotherClientTheOutcome(
+            final int commandCount, final long pauseMs, final TransactionOutcome.Kind expected) {
+        final Digest first = world.newId();
+        final Digest second = world.newId();
+        try (ModelLedger one = start(first, second);
+                ModelLedger _ = start(second, first)) {
+            world.run(1_000);
+            final LedgerNode home = world.protocol(first, LedgerNode.class);
+            final byte[] key = {1};
+            final List<byte[]> ids = new ArrayList<>();
+            final List<TransactionOutcome> outcomes = new ArrayList<>();
+            new DistributedTransaction(client(first, second, commandCount))
+                    .put(home.history().network(), key, key)
+                    .put(world.protocol(second, LedgerNode.class).history().network(), key, key)
+                    .onAttempt(ids::add)
+                    .run(outcomes::add);
+            world.run(pauseMs);
+            assertEquals(List.of(), outcomes);
+
+            final TransactionClient next = client(first, second, Integer.MAX_VALUE);
+            DistributedTransaction.ask(next, ids.getLast(), outcomes::add);
+            world.run(5_000);
+            assertEquals(expected, outcomes.getFirst().kind());
+            assertArrayEquals(
+                    expected == TransactionOutcome.Kind.COMMITTED ? key : null,
+                    new CertifiedMap(home.state(), one::frame).get(key));
+            assertThrows(IllegalArgumentException.class, () -> DistributedTransaction.ask(next, key, outcomes::add));
+            assertThrows(
+                    IllegalArgumentException.class,
+                    () -> DistributedTransaction.ask(next, new byte[ids.getLast().length], outcomes::add));
         }
     }
 }

@@ -54,7 +54,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         OVERWRITES_A_DECISION(
-                1,
+                3,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -89,7 +89,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         LOCKS_NO_READS(
-                0,
+                4,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -108,7 +108,7 @@ final class PlantedTransactionBugsTest {
                                 return List.of();
                             }
                         })),
-        SHOWS_FORGOTTEN_AS_AN_ABORT(43, () -> new BankScenario() {
+        SHOWS_FORGOTTEN_AS_AN_ABORT(91, () -> new BankScenario() {
             @Override
             TransactionOutcome.Kind concluded(final TransactionOutcome outcome) {
                 return outcome.kind() == TransactionOutcome.Kind.UNKNOWN
