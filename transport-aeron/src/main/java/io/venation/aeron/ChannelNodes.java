@@ -16,7 +16,7 @@ import java.net.InetSocketAddress;
 public interface ChannelNodes {
     /**
      * Stands for the address of a node that is not known at present. A channel to that node opens, and delivers nothing. Aeron asks for the
-     * address again every five seconds.
+     * address again about every six seconds.
      */
     InetSocketAddress UNKNOWN = InetSocketAddress.createUnresolved("unknown", 0);
 
@@ -34,6 +34,17 @@ public interface ChannelNodes {
      * @return with a host that need not be resolved; {@link #UNKNOWN}; or null if this is not the name of a node.
      */
     InetSocketAddress address(String node);
+
+    /**
+     * Returns whether a node has an address. Only such a node is a member of the network.
+     *
+     * @param node name in a channel.
+     * @return false also if this is not the name of a node.
+     */
+    default boolean isKnown(final String node) {
+        final InetSocketAddress address = address(node);
+        return address != null && !address.equals(UNKNOWN);
+    }
 
     /**
      * Returns the address from which the node itself sends datagrams.

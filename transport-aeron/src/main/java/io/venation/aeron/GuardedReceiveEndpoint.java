@@ -370,7 +370,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     }
 
     private boolean mayBegin(final String node, final int streamId) {
-        return guard.nodes().isAllowed(node, streamId) && guard.nodes().address(node) != null;
+        return guard.nodes().isAllowed(node, streamId) && guard.nodes().isKnown(node);
     }
 
     /** Sends one of Aeron's messages to a source. On a line, status messages take a {@link LineReport} with them. */

@@ -1,6 +1,7 @@
 package io.venation.aeron;
 
 import io.aeron.driver.DefaultNameResolver;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -26,7 +27,7 @@ final class NodeResolver extends DefaultNameResolver {
         if (first == null) {
             return endpoint;
         }
-        final boolean isKnown = !first.equals(ChannelNodes.UNKNOWN);
+        final boolean isKnown = host(first, parameter, isRepeated) != null;
         return port.group(1) + ":" + (isKnown ? first.getPort() + Integer.parseInt(port.group(2)) - 1 : DISCARD_PORT);
     }
 
@@ -36,17 +37,24 @@ final class NodeResolver extends DefaultNameResolver {
         if (node == null) {
             return super.resolve(name, parameter, isRepeated);
         }
-        final InetAddress address = node.equals(ChannelNodes.UNKNOWN)
-                ? ownAddress()
-                : super.resolve(node.getHostString(), parameter, isRepeated);
+        final InetAddress host = host(node, parameter, isRepeated);
         try {
-            return address == null ? null : InetAddress.getByAddress(name, address.getAddress());
+            return InetAddress.getByAddress(name, (host == null ? ownAddress() : host).getAddress());
         } catch (final UnknownHostException e) {
             throw new IllegalStateException(e); // the length of an address is valid
         }
     }
 
+    /** Returns null if the address is unknown, or if DNS does not know its host. */
+    private InetAddress host(final InetSocketAddress node, final String parameter, final boolean isRepeated) {
+        return node.equals(ChannelNodes.UNKNOWN) ? null : super.resolve(node.getHostString(), parameter, isRepeated);
+    }
+
+    /** Returns an address of this machine, in the family of the node's sockets. */
     private InetAddress ownAddress() {
-        return nodes.source().isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : nodes.source();
+        final InetAddress source = nodes.source();
+        return source.isAnyLocalAddress()
+                ? InetAddress.ofLiteral(source instanceof Inet6Address ? "::1" : "127.0.0.1")
+                : source;
     }
 }

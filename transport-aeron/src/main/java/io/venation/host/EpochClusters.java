@@ -262,15 +262,14 @@ final class EpochClusters implements Clusters {
 
     /**
      * Returns whether this node knows the addresses of all members, or has waited for three seconds. The network may have forgotten a
-     * member that is gone. The cluster also works without an address, but needs up to five seconds to use a new one.
+     * member that is gone. The cluster also works without an address, but needs up to six seconds to use a new one.
      */
     private boolean areKnown(final Epoch epoch) {
         if (epoch.number() > waitEpoch) {
             waitEpoch = epoch.number();
             waitNs = clock.nanoTime();
         }
-        return EpochMember.names(epoch).stream().map(channels::address).noneMatch(ChannelNodes.UNKNOWN::equals)
-                || clock.nanoTime() - waitNs > WAIT_NS;
+        return EpochMember.names(epoch).stream().allMatch(channels::isKnown) || clock.nanoTime() - waitNs > WAIT_NS;
     }
 
     /**

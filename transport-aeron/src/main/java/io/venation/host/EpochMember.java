@@ -7,6 +7,7 @@ import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.ElectionState;
 import io.aeron.cluster.RecordingLog;
 import io.aeron.cluster.client.AeronCluster;
+import io.aeron.cluster.client.ClusterEvent;
 import io.aeron.cluster.client.ClusterException;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
@@ -115,7 +116,7 @@ final class EpochMember implements AutoCloseable {
                     if (!isClosed) { // otherwise the module has waited for the service
                         site.errors().onError(error);
                     }
-                    if (hasElectionFailed(context)) {
+                    if (!isUnreachableMember(error) && hasElectionFailed(context)) {
                         onEnd.run();
                     }
                 }));
@@ -149,6 +150,11 @@ final class EpochMember implements AutoCloseable {
             module.close();
             throw e;
         }
+    }
+
+    /** Returns whether Aeron cannot open the channel to one member. It reports this in each round of an election, which can still succeed. */
+    private static boolean isUnreachableMember(final Throwable error) {
+        return error instanceof ClusterEvent && error.getMessage().contains("failed to add consensus publication");
     }
 
     /**

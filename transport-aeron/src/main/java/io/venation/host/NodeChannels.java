@@ -26,7 +26,7 @@ final class NodeChannels implements ChannelNodes {
      * @param keys      contains those of the other nodes.
      * @param self      id of this node.
      * @param listen    address at which it listens.
-     * @param addresses returns the {@code HOST:PORT} of a node, or null if it is no member of the network.
+     * @param addresses returns the {@code HOST:PORT} of a node, or null if it is unknown or removed.
      */
     NodeChannels(
             final DatagramKeys keys,
@@ -63,11 +63,16 @@ final class NodeChannels implements ChannelNodes {
         if (node.equals(self.name())) {
             return listen;
         }
+        final String address;
         try {
-            final String address = addresses.apply(NodeId.parse(node).digest());
-            return address == null ? UNKNOWN : Peers.parse(address);
+            address = addresses.apply(NodeId.parse(node).digest());
         } catch (final IllegalArgumentException e) {
             return null; // the host of another channel
+        }
+        try {
+            return address == null ? UNKNOWN : Peers.parse(address);
+        } catch (final IllegalArgumentException e) {
+            return UNKNOWN; // a faulty node can sign any text as its address
         }
     }
 

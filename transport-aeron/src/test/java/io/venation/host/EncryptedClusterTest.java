@@ -186,7 +186,7 @@ final class EncryptedClusterTest {
         }
 
         private void join() throws Exception {
-            await(() -> members.stream().allMatch(name -> node.channels().address(name) != null));
+            await(() -> members.stream().allMatch(name -> node.channels().isKnown(name)));
             node.channels().allow(ClusterStreams.MAIN, Set.copyOf(members));
             member = new ClusterMember(node.channels(), node.channels().name(), directory);
         }
