@@ -378,8 +378,11 @@ public class BankScenario implements Scenario {
     private void ask(final World world, final byte[] id, final Transfer transfer) {
         final Host host = host(world);
         if (host != null) {
-            DistributedTransaction.ask(
-                    clients.get(host.self()), id, outcome -> transfer.end(concluded(outcome), world.nanoTime()));
+            unfinished.put(transfer, new Process(world, host.self(), Integer.MAX_VALUE));
+            DistributedTransaction.ask(clients.get(host.self()), id, outcome -> {
+                unfinished.remove(transfer);
+                transfer.end(concluded(outcome), world.nanoTime());
+            });
         }
     }
 

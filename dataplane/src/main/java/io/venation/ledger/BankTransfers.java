@@ -41,7 +41,7 @@ final class BankTransfers {
         /** The values that it writes. */
         final Map<Account, byte[]> writes = new HashMap<>();
 
-        /** Whether it is a {@link ConsistentRead}, and no transaction. */
+        /** Whether it is a {@link ConsistentRead} rather than a transaction. */
         boolean isWithoutLocks;
 
         long endedNs = Long.MAX_VALUE;
@@ -213,7 +213,7 @@ final class BankTransfers {
     }
 
     /**
-     * Returns the edges between the commands and transactions, also those that only read. It adds those from each one to all that began after its end.
+     * Returns the edges between the commands and transactions, also those that only read. Adds an edge from each one to all that began after it ended.
      *
      * @param read null, or a {@link ConsistentRead} to add. It can show the later of two independent transfers without
      *     the earlier one. So only its own start and end count then.

@@ -101,8 +101,9 @@ public final class DistributedTransaction {
     /**
      * Reports the id of each attempt, for {@link #ask}. An attempt begins only if the one before has changed nothing.
      *
-     * @param handler receives 72 bytes on the thread of the client. The attempt begins when the handler returns, so it can first make the
-     *                id durable.
+     * @param handler receives 72 bytes on the thread of the client. The attempt begins when it returns, so the handler can store the id
+     *                first. All other transactions of the client wait meanwhile. If it throws an exception, the transaction ends without a
+     *                change and without an outcome.
      * @return this object.
      */
     public DistributedTransaction onAttempt(final Consumer<byte[]> handler) {
@@ -111,8 +112,10 @@ public final class DistributedTransaction {
     }
 
     /**
-     * Asks for the outcome of a transaction whose process has stopped. If it is not decided yet, this aborts it, and the outcome is {@code
-     * BUSY}. A minute after the start of the attempt, the outcome can be {@code UNKNOWN}.
+     * Asks for the outcome of an attempt. If it is not decided yet, this aborts it, and the outcome is {@code BUSY}. A minute after the start
+     * of the attempt, the outcome can be {@code UNKNOWN}.
+     *
+     * <p>This is the outcome of the transaction only if its process has ended. A process that is only slow or cut off makes another attempt.
      *
      * @param client has the ledgers of the transaction. It can be in another process.
      * @param id     of the last attempt, from {@link #onAttempt}.

@@ -33,7 +33,7 @@ final class ProvisionalWrite implements Comparable<ProvisionalWrite> {
     private final byte[] key;
     private final byte[] value;
     private final byte[] replaced;
-    /** From the clock, because each comparison needs this field and the next one. */
+    /** The counter and the sum are cached from the clock, because each comparison needs them. */
     private final long counter;
 
     private final long sum;

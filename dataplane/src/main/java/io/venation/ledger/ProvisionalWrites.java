@@ -98,8 +98,8 @@ public class ProvisionalWrites {
     /** By writer: number of its last write that this state contains. */
     private final Map<Digest, Long> merged = new HashMap<>();
 
-    /** When a new state has last contained more of them. */
-    private long mergedNs;
+    /** By writer: when a state last contained newly merged writes. */
+    private final Map<Digest, Long> mergedNs = new HashMap<>();
 
     /** Null before the first write since the start of this node. */
     private Digest writer;
@@ -124,7 +124,7 @@ public class ProvisionalWrites {
     private int sentCount;
     /** The writes that the ledger has merged for this node. */
     private VectorClock sent = VectorClock.EMPTY;
-    /** When it has last done so. */
+    /** When the ledger last merged a write that this node sent. */
     private long sentNs;
 
     /** Creates an object without writes. The arguments are those of the {@link LedgerNode}. */
@@ -145,8 +145,7 @@ public class ProvisionalWrites {
         this.ledger = ledger;
         entries = new OrderedMap(store);
         certified = new OrderedMap(store);
-        mergedNs = host.nanoTime() - MERGING_NS;
-        sentNs = mergedNs;
+        sentNs = host.nanoTime() - MERGING_NS;
     }
 
     /** Reads the writes of the run before. Call this method after the start of the protocol. */
@@ -266,12 +265,14 @@ public class ProvisionalWrites {
         }
         base = head.state();
         certified.open(ReplicatedStateMachine.applicationRoot(store, base));
-        final Map<Digest, Long> before = Map.copyOf(merged);
+        final long nowNs = host.nanoTime();
+        mergedNs.values().removeIf(timeNs -> nowNs - timeNs >= MERGING_NS);
+        merged.forEach((id, last) -> {
+            if (MergedWrites.last(certified::get, id) > last) {
+                mergedNs.put(id, nowNs);
+            }
+        });
         merged.clear();
-        if (before.entrySet().stream()
-                .anyMatch(last -> MergedWrites.last(certified::get, last.getKey()) > last.getValue())) {
-            mergedNs = host.nanoTime();
-        }
         branch.removeMerged(this::merged);
         for (final ProvisionalWrite write : latest.removeMerged(this::merged)) {
             store(write, false);
@@ -367,8 +368,8 @@ public class ProvisionalWrites {
 
     /** Continues after lost messages. Call this method once a second. */
     void repeat() {
+        requested.clear();
         if (latest.size() > 0 || isChanged) {
-            requested.clear();
             read();
             save();
             announce();
@@ -420,18 +421,23 @@ public class ProvisionalWrites {
         for (final Digest id : announced.counters().keySet()) {
             own = last(id) == 0 ? own : own.with(id, last(id));
         }
-        if (!own.covers(announced) && !isOvertaken(announced.sum() - own.sum()) && requested.add(from)) {
+        if (!own.covers(announced) && !isOvertaken(announced) && requested.add(from)) {
             host.send(from, new BranchMessage.Want(own));
         }
     }
 
     /**
-     * Returns whether so many missing writes arrive sooner through the ledger, because another node is merging them. If that stops, the next
+     * Returns whether the missing writes will arrive sooner through the ledger, because another node is merging them. If that stops, the next
      * announcement causes a request.
      */
-    private boolean isOvertaken(final long missingCount) {
+    private boolean isOvertaken(final VectorClock announced) {
         final long nowNs = host.nanoTime();
-        return missingCount > WINDOW && nowNs - mergedNs < MERGING_NS && nowNs - sentNs >= MERGING_NS;
+        return nowNs - sentNs >= MERGING_NS
+                && announced.counters().keySet().stream()
+                        .filter(id -> announced.get(id) > last(id))
+                        .allMatch(id -> announced.get(id) - last(id) > WINDOW
+                                && mergedNs.containsKey(id)
+                                && nowNs - mergedNs.get(id) < MERGING_NS);
     }
 
     private void send(final Digest to, final VectorClock has) {
