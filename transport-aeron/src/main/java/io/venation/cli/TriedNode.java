@@ -17,6 +17,9 @@ import org.agrona.IoUtil;
 
 /** A node of {@code venation try}: a process, its directory, and what it has printed. One thread. */
 final class TriedNode implements AutoCloseable {
+    /** Otherwise the JVM compiles all methods that the cache of classes lists. A short run needs only some of them. */
+    static final List<String> COMPILE_ON_DEMAND = List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining");
+
     private static final long START_NS = TimeUnit.SECONDS.toNanos(30);
     private static final char[] NO_PASSWORD = {};
     /**
@@ -116,6 +119,7 @@ final class TriedNode implements AutoCloseable {
                 String.valueOf(pagePort),
                 "--json"));
         command.add(1, FAST_COMPILER);
+        command.addAll(1, COMPILE_ON_DEMAND);
         command.add(1, "-Dio.venation.lie=" + lieFile()); // see ClusterLedger
         command.addAll(List.of(options));
         if (joinLine != null) {

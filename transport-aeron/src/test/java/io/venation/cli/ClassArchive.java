@@ -1,8 +1,9 @@
 package io.venation.cli;
 
-import io.venation.aeron.FreePort;
+import io.venation.nativehash.NativeLibrary;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,12 +12,14 @@ import java.util.spi.ToolProvider;
 import org.agrona.IoUtil;
 
 /**
- * Archives the classes that most commands load. With the archive, a process needs half the processor time to start. Each
- * JVM with tests creates its own archive in {@code target} before it starts the first command, and deletes it at its end.
+ * Creates a cache of classes for the processes of the tests, as the launcher does for the commands. A node then needs half the processor
+ * time to start. Each JVM with tests creates its own cache in {@code target} before it starts the first process, and deletes it at its end.
  */
 final class ClassArchive {
-    /** Class path and archive of the processes that this JVM starts. */
+    /** Flags, class path and cache of the processes that this JVM starts. */
     static final List<String> OPTIONS = create();
+
+    private static final String VECTOR_MODULE = "--add-modules=jdk.incubator.vector";
 
     private ClassArchive() {}
 
@@ -24,20 +27,35 @@ final class ClassArchive {
         final Path directory = Path.of(
                         "target", "class-archive-" + ProcessHandle.current().pid())
                 .toAbsolutePath();
-        final Path archive = directory.resolve("classes.jsa");
-        final Path work = directory.resolve("work");
+        final Path cache = directory.resolve("classes.aot");
+        final Path content = directory.resolve("content");
         IoUtil.delete(directory.toFile(), true); // of a killed process
-        IoUtil.ensureDirectoryExists(work.toFile(), "work");
+        IoUtil.ensureDirectoryExists(content.toFile(), "content");
         Runtime.getRuntime().addShutdownHook(new Thread(() -> IoUtil.delete(directory.toFile(), true)));
-        final List<String> classPath = List.of("-cp", String.join(File.pathSeparator, jars(directory)));
+        final List<String> options = new ArrayList<>();
+        try {
+            Files.writeString(content.resolve("file"), "content");
+            final String flags =
+                    Files.readString(Path.of(System.getProperty("venation.root"), ".config", "jvm.options"));
+            // With an incubator module, the JVM uses only a part of the cache.
+            options.add("@"
+                    + Files.writeString(
+                            directory.resolve("jvm.options"),
+                            NativeLibrary.isAvailable() ? flags.replace(VECTOR_MODULE, "") : flags));
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        options.addAll(List.of("-cp", String.join(File.pathSeparator, jars(directory))));
         run(Forked.java(
-                classPath,
+                options,
                 "-XX:TieredStopAtLevel=1",
-                "-XX:ArchiveClassesAtExit=" + archive,
-                Training.class.getName(),
-                work.toString()));
-        final List<String> options = new ArrayList<>(classPath);
-        options.add("-XX:SharedArchiveFile=" + archive);
+                "-XX:AOTCacheOutput=" + cache,
+                "-Dvenation.line.loopback=true",
+                CacheTraining.class.getName(),
+                content.toString(),
+                directory.resolve("work").toString()));
+        options.add("-XX:AOTCache=" + cache);
+        options.addAll(TriedNode.COMPILE_ON_DEMAND);
         options.add("-Xlog:aot*=off,cds*=off"); // the tests read all output
         return options;
     }
@@ -73,32 +91,6 @@ final class ClassArchive {
             }
         } catch (final IOException | InterruptedException e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    /** Runs commands in one JVM, which archives their classes at its end. */
-    static final class Training {
-        public static void main(final String[] args) throws IOException {
-            final Path work = Path.of(args[0]);
-            final String file =
-                    Files.writeString(work.resolve("file"), "content").toString();
-            final String store = work.resolve("store").toString();
-            final String address = FreePort.findAddress();
-            CommandRun.of("store", "put", file, "--store", store);
-            CommandRun.of("snapshot", "sync", store, work.resolve("replica").toString());
-            Thread.ofPlatform().daemon().start(() -> {
-                try {
-                    CommandRun.of("send", file, "--to", address);
-                } finally {
-                    System.exit(0); // ends the receiver too
-                }
-            });
-            CommandRun.of(
-                    "receive",
-                    "--listen",
-                    address,
-                    "--into",
-                    work.resolve("inbox").toString());
         }
     }
 }

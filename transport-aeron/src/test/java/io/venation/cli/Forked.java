@@ -77,11 +77,10 @@ public final class Forked implements AutoCloseable {
         return java(ClassArchive.OPTIONS, words);
     }
 
-    static List<String> java(final List<String> classes, final String... words) {
-        final List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@" + Path.of(System.getProperty("venation.root"), ".config", "jvm.options")));
-        command.addAll(classes);
+    static List<String> java(final List<String> options, final String... words) {
+        final List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(options);
         command.addAll(List.of(words));
         return command;
     }
