@@ -334,10 +334,11 @@ public final class ConsensusClusters implements Clusters, Protocol {
     @Override
     public void save(final Epoch epoch, final LedgerState state, final byte... block) {
         final Member member = members.get(epoch);
-        if (member != null) {
+        final Position position = position(block);
+        if (member != null && (member.lost == null || position.round() >= member.lost.round())) {
             member.saved = state;
-            member.isStateLost = false;
-            member.consensus.save(position(block), state.toBytes());
+            member.lost = null;
+            member.consensus.save(position, state.toBytes());
         }
     }
 
@@ -378,8 +379,11 @@ public final class ConsensusClusters implements Clusters, Protocol {
         private InEpoch sent;
         /** The last state that the consensus knows, or null. */
         private LedgerState saved;
-        /** Whether the store has lost the state with which this member continues. Then the ledger copies another one first. */
-        private boolean isStateLost;
+        /**
+         * Null, or the position at which this member continues, if the store has lost its state. Then the ledger copies another state first.
+         * That one must not be older, because the consensus does not repeat the blocks in between.
+         */
+        private Position lost;
 
         Member(final Epoch epoch) {
             super(host);
@@ -402,14 +406,14 @@ public final class ConsensusClusters implements Clusters, Protocol {
                     ledger.get().resume(epoch, last);
                     saved = last;
                 } catch (final TreeDamageException e) {
-                    isStateLost = true;
+                    lost = position;
                 }
             }
         }
 
         @Override
         public boolean apply(final Position position, final List<Digest> nodes, final List<byte[]> entries) {
-            if (isStateLost) {
+            if (lost != null) {
                 return false;
             }
             for (int i = 0; i < entries.size(); i++) {

@@ -76,7 +76,12 @@ final class LedgerMember {
         if (state != before) {
             sign();
             if (!machine.isClosed()) { // after a restart, only the log leads to the hand-over receipt
-                clusters.force(() -> clusters.save(epoch, state, block));
+                states.pin(state); // the machine can unpin it while the disk still names it
+                clusters.force(() -> {
+                    if (states.isPinned(state.stateRoot())) {
+                        clusters.save(epoch, state, block);
+                    }
+                });
             }
         }
     }

@@ -116,7 +116,12 @@ final class LocalStates {
         return digest;
     }
 
-    private boolean isPinned(final Digest root) {
+    /** Keeps a state until {@link #unpinOthers} finds that the node no longer needs it. */
+    void pin(final LedgerState state) {
+        store.pin(address(state.stateRoot()));
+    }
+
+    boolean isPinned(final Digest root) {
         return store.isPinned(address(root));
     }
 

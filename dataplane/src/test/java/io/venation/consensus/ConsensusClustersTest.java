@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.venation.consensus.ConsensusMessage.Answered;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerNode;
+import io.venation.ledger.LedgerState;
 import io.venation.ledger.OrderedMap;
 import io.venation.ledger.Outcome;
 import io.venation.node.Certificate;
@@ -285,6 +286,54 @@ final class ConsensusClustersTest {
         world.run(5_000);
         assertEquals(List.of(), stranger(4).failures);
         assertEquals(1, stateRoots().size());
+    }
+
+    /** Returns the root of the state with which a member continues after a crash. */
+    private Digest savedRoot(final int index) {
+        return LedgerState.parse(stranger(index).written(2).state()).stateRoot();
+    }
+
+    /** A real node deletes all states without a pin when it starts. */
+    @Test
+    void shouldPinTheStateWithWhichItContinuesAfterACrash() {
+        start(1, EnumSet.noneOf(Fault.class));
+        replaceMembers(nodes.subList(0, 4), Epoch.Trust.NOBODY, 1);
+        submit(0, true);
+        awaitOutcomes();
+        world.run(2_000);
+        stranger(3).forceMs = 300;
+        for (int i = 0; i < 200; i++) {
+            submit(0, true);
+            world.run(20);
+            assertTrue(ledger.stores.get(nodes.get(3)).roots().containsKey(savedRoot(3)), "i=" + i);
+        }
+    }
+
+    /** The node also records a certified state, but only once a second. The blocks between that one and the lost one are gone. */
+    @Test
+    void shouldNotContinueWithAnOlderStateThanTheLostOne() {
+        start(1, EnumSet.noneOf(Fault.class));
+        replaceMembers(nodes.subList(0, 4), Epoch.Trust.NOBODY, 1);
+        for (int round = 0; round < 5; round++) {
+            for (int i = 0; i < 40 + round; i++) {
+                submit(0, true);
+                world.run(100);
+            }
+            final Digest node = nodes.get(3);
+            ledger.stores.get(node).free(Set.of(savedRoot(3)));
+            world.crash(node);
+            world.start(node);
+            for (int i = 0; i < 30; i++) {
+                submit(0, true);
+                world.run(100);
+            }
+            awaitOutcomes();
+            assertEquals(List.of(), stranger(3).failures);
+        }
+        world.pause(nodes.get(2), 60_000); // the others need the member now
+        submit(0, true);
+        world.run(10_000);
+        assertEquals(0, missingCount());
     }
 
     /** The hand-over receipt needs the last command of the epoch, which the state does not contain. */

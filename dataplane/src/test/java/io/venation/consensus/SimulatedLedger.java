@@ -10,6 +10,7 @@ import io.venation.receipt.Digest;
 import io.venation.sim.Fault;
 import io.venation.sim.World;
 import io.venation.store.FrameSource;
+import io.venation.store.LocalStore;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,6 +31,9 @@ final class SimulatedLedger implements AutoCloseable {
     /** Nodes that get no frames from others. */
     final Set<Digest> deprived = new HashSet<>();
 
+    /** By node: the store of its last start. */
+    final Map<Digest, LocalStore> stores = new HashMap<>();
+
     private final ModelLedger ledger;
 
     SimulatedLedger(final long seed, final int nodeCount, final Set<Fault> faults) {
@@ -42,17 +46,18 @@ final class SimulatedLedger implements AutoCloseable {
         nodes = Stream.generate(world::newId).limit(nodeCount).toList();
         final EpochHistory founding = new EpochHistory(nodes.getFirst(), nodes.getFirst(), world::isValid);
         final Map<Digest, StrangerNode> starting = new HashMap<>();
-        ledger = new ModelLedger(
-                world,
-                (host, store, kernels, others, clusters) -> new LedgerNode(
-                        host,
-                        founding,
-                        store,
-                        kernels,
-                        OrderedMap::new,
-                        digest -> deprived.contains(host.self()) ? FrameSource.NOT_FOUND : others.get(digest),
-                        starting.get(host.self()).clusters(clusters),
-                        () -> nodes));
+        ledger = new ModelLedger(world, (host, store, kernels, others, clusters) -> {
+            stores.put(host.self(), store);
+            return new LedgerNode(
+                    host,
+                    founding,
+                    store,
+                    kernels,
+                    OrderedMap::new,
+                    digest -> deprived.contains(host.self()) ? FrameSource.NOT_FOUND : others.get(digest),
+                    starting.get(host.self()).clusters(clusters),
+                    () -> nodes);
+        });
         for (final Digest id : nodes) {
             world.add(id, null, host -> {
                 final StrangerNode node = new StrangerNode(host, hosts);
