@@ -380,8 +380,8 @@ public final class ConsensusClusters implements Clusters, Protocol {
         /** The last state that the consensus knows, or null. */
         private LedgerState saved;
         /**
-         * Null, or the position at which this member continues, if the store has lost its state. Then the ledger copies another state first.
-         * That one must not be older, because the consensus does not repeat the blocks in between.
+         * The position of the saved state if the store has lost that state; otherwise null. The ledger then copies a state from other members.
+         * The copy must not be older, because the consensus does not repeat the blocks in between.
          */
         private Position lost;
 

@@ -76,7 +76,7 @@ final class LedgerMember {
         if (state != before) {
             sign();
             if (!machine.isClosed()) { // after a restart, only the log leads to the hand-over receipt
-                states.pin(state); // the machine can unpin it while the disk still names it
+                states.pin(state); // a restart needs it, even after the machine has unpinned it
                 clusters.force(() -> {
                     if (states.isPinned(state.stateRoot())) {
                         clusters.save(epoch, state, block);

@@ -14,7 +14,7 @@ public record TransactionOutcome(Kind kind, CommitReceipt receipt, int attemptCo
         COMMITTED,
         /** Nothing has changed, because an entry did not have the expected value. Read the values again. */
         CHANGED,
-        /** Nothing has changed, because other transactions used the same keys in all attempts, or because its process has stopped. */
+        /** Nothing has changed, because other transactions used the same keys in all attempts, or because the attempt was aborted. */
         BUSY,
         /** All changes have happened, or none of them. The ledgers no longer know it. Read the values. */
         UNKNOWN
