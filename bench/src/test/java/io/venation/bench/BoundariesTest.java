@@ -150,11 +150,11 @@ final class BoundariesTest {
     }
 
     @Test
-    void shouldDeclareNativeMethodsInNativeHashAlone() throws Exception {
+    void shouldDeclareNativeMethodsInTwoClasses() throws Exception {
         final Predicate<ClassModel> declaresNative = model ->
                 model.methods().stream().anyMatch(method -> method.flags().has(AccessFlag.NATIVE));
         assertEquals(new TreeSet<>(), namesOf(Kernels.class, declaresNative));
-        assertEquals(Set.of("NativeHash"), namesOf(NativeHash.class, declaresNative));
+        assertEquals(Set.of("LibCrypto", "NativeHash"), namesOf(NativeHash.class, declaresNative));
     }
 
     /** A second logging binding would collide with that of an application. */

@@ -1,9 +1,10 @@
 package io.venation.security;
 
+import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Makes the JVM compile AES-GCM while a process connects. The JVM uses the processor's instructions for AES only in optimized
+ * Prepares AES-GCM while a process connects. Without OpenSSL, the JVM must compile it, and uses the processor's instructions for AES only in optimized
  * code. Until then, a datagram takes about a millisecond, and a line would carry 10 Mbit/s for its first second.
  */
 public final class CipherWarmUp {
@@ -25,14 +26,17 @@ public final class CipherWarmUp {
     }
 
     private static void run() {
+        if (AesGcm.usesOpenSsl()) { // opens the library, while the caller starts its media driver
+            return;
+        }
         final byte[] key = new byte[DatagramLayout.KEY_LENGTH]; // protects nothing
         final SendKey sender = new SendKey(0, key, Long.MAX_VALUE);
-        final ChainKey receiver = ChainKey.first(key);
-        final byte[] datagram = new byte[LONG_LENGTH + DatagramLayout.OVERHEAD];
-        final byte[] plain = new byte[LONG_LENGTH];
+        final AesGcm receiver = AesGcm.of(key);
+        final ByteBuffer datagram = DatagramCipher.newBuffer();
         for (int i = 0; i < COUNT; i++) {
-            receiver.decrypt(
-                    datagram, sender.encrypt(datagram, i % LONG_INTERVAL == 0 ? LONG_LENGTH : SHORT_LENGTH, 0), plain);
+            final int length = i % LONG_INTERVAL == 0 ? LONG_LENGTH : SHORT_LENGTH;
+            sender.encrypt(datagram, length, 0);
+            receiver.decrypt(datagram, length);
         }
     }
 }

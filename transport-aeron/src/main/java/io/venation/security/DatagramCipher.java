@@ -2,16 +2,15 @@ package io.venation.security;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.function.Function;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /**
- * Encrypts and decrypts the datagrams of one socket. It copies them into arrays, because AES-GCM of the JDK is faster
- * there than in direct buffers.
+ * Encrypts and decrypts the datagrams of one socket.
  *
- * <p>One thread: the driver's sender or its receiver. Only the JDK's AES-GCM allocates, about 900 bytes for each
- * datagram.
+ * <p>One thread: the driver's sender or its receiver. Allocates nothing for a datagram, except in {@link JdkAesGcm}.
  */
 public final class DatagramCipher {
     /** So many forged datagrams are dropped before the driver has another turn. */
@@ -22,9 +21,8 @@ public final class DatagramCipher {
     private final Function<ByteBuffer, InetSocketAddress> socket;
     private final NanoClock clock;
     private final AtomicCounter refusals;
-    private final byte[] plain = new byte[DatagramLayout.DATAGRAM_LIMIT];
-    private final byte[] datagram = new byte[DatagramLayout.DATAGRAM_LIMIT];
-    private final ByteBuffer encrypted = ByteBuffer.allocateDirect(DatagramLayout.DATAGRAM_LIMIT);
+    private final ByteBuffer datagram = newBuffer();
+    private final ByteBuffer encrypted = newBuffer();
     /** Key of the last datagram that was decrypted. */
     private ReceiveKey lastKey;
 
@@ -50,6 +48,11 @@ public final class DatagramCipher {
         this.refusals = refusals;
     }
 
+    /** Returns a buffer for any datagram. */
+    static ByteBuffer newBuffer() {
+        return ByteBuffer.allocateDirect(DatagramLayout.DATAGRAM_LIMIT).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
     /**
      * Encrypts a datagram.
      *
@@ -64,9 +67,9 @@ public final class DatagramCipher {
             return null;
         }
         final int length = message.remaining();
-        message.get(message.position(), datagram, DatagramLayout.NONCE_LENGTH, length);
-        final int encryptedLength = key.encrypt(datagram, length, clock.nanoTime());
-        return encrypted.clear().put(0, datagram, 0, encryptedLength).limit(encryptedLength);
+        encrypted.clear().put(DatagramLayout.NONCE_LENGTH, message, message.position(), length);
+        key.encrypt(encrypted, length, clock.nanoTime());
+        return encrypted.limit(length + DatagramLayout.OVERHEAD);
     }
 
     /**
@@ -77,11 +80,11 @@ public final class DatagramCipher {
      */
     public InetSocketAddress receive(final ByteBuffer buffer) {
         for (int i = 0; i < REFUSAL_LIMIT; i++) {
-            final InetSocketAddress address = socket.apply(buffer);
+            final InetSocketAddress address = socket.apply(datagram);
             if (address == null) {
                 return null;
             }
-            if (decrypt(buffer)) {
+            if (decrypt(datagram.position(), buffer)) {
                 return source(address);
             }
         }
@@ -95,27 +98,24 @@ public final class DatagramCipher {
      * @return false if the datagram is forged or repeated.
      */
     public boolean decrypt(final ByteBuffer buffer) {
-        final int length = buffer.position();
-        lastKey = length < DatagramLayout.OVERHEAD ? null : decrypt(buffer, length);
-        if (lastKey == null) {
-            refusals.increment();
-        }
-        return lastKey != null;
+        datagram.put(0, buffer, 0, buffer.position());
+        return decrypt(buffer.position(), buffer);
     }
 
-    /** Decrypts a datagram. Returns its key, or null if the datagram is forged or repeated. */
-    private ReceiveKey decrypt(final ByteBuffer buffer, final int length) {
-        buffer.get(0, datagram, 0, length);
-        final ReceiveKey key = keys.receiveKey((int) ChainKey.U32.get(datagram, DatagramLayout.KEY_NUMBER_OFFSET));
-        if (key == null || key.isForSender() != isSender) {
-            return null;
+    /** Decrypts {@link #datagram}, which has this length. Copies the contents to the buffer only if they are genuine. */
+    private boolean decrypt(final int length, final ByteBuffer buffer) {
+        final int plainLength = length - DatagramLayout.OVERHEAD;
+        final ReceiveKey key =
+                plainLength < 0 ? null : keys.receiveKey(datagram.getInt(DatagramLayout.KEY_NUMBER_OFFSET));
+        if (key == null || key.isForSender() != isSender || !key.decrypt(datagram, plainLength)) {
+            refusals.increment();
+            return false;
         }
-        final int plainLength = key.decrypt(datagram, length, plain);
-        if (plainLength < 0) {
-            return null;
-        }
-        buffer.put(0, plain, 0, plainLength).position(plainLength);
-        return key;
+        lastKey = key;
+        buffer.clear()
+                .put(0, datagram, DatagramLayout.NONCE_LENGTH, plainLength)
+                .position(plainLength);
+        return true;
     }
 
     /**

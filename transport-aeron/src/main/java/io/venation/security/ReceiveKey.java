@@ -1,6 +1,7 @@
 package io.venation.security;
 
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -48,25 +49,23 @@ final class ReceiveKey {
     }
 
     /**
-     * Decrypts a datagram.
+     * Decrypts a datagram in its place.
      *
-     * @param datagram the encrypted datagram.
-     * @param length   at least {@link DatagramLayout#OVERHEAD}.
-     * @param plain    receives the contents.
-     * @return the length of the contents, or -1 if the datagram is forged, repeated or too old.
+     * @param datagram direct and little-endian.
+     * @param length   of the contents.
+     * @return false if the datagram is forged, repeated or too old.
      */
-    int decrypt(final byte[] datagram, final int length, final byte[] plain) {
-        final long counter = (long) ChainKey.U64.get(datagram, DatagramLayout.COUNTER_OFFSET);
+    boolean decrypt(final ByteBuffer datagram, final int length) {
+        final long counter = datagram.getLong(DatagramLayout.COUNTER_OFFSET);
         final ChainKey key = key(counter >>> DatagramLayout.KEY_BITS);
-        final int plainLength = key == null ? -1 : key.decrypt(datagram, length, plain);
-        if (plainLength < 0) {
-            return -1;
+        if (key == null || !key.cipher().decrypt(datagram, length)) {
+            return false;
         }
         while (current.index() < key.index()) {
             moveOn();
         }
         final ReplayWindow window = key == current ? currentWindow : previousWindow;
-        return window.add((int) counter & (1 << DatagramLayout.KEY_BITS) - 1) ? plainLength : -1;
+        return window.add((int) counter & (1 << DatagramLayout.KEY_BITS) - 1);
     }
 
     /** Returns a key of the chain, or null if it is too old or too far ahead. */
@@ -85,6 +84,9 @@ final class ReceiveKey {
     }
 
     private void moveOn() {
+        if (previous != null) { // a peer can move on with each datagram, faster than the garbage collector frees keys
+            previous.cipher().free();
+        }
         previous = current;
         current = next.removeFirst();
         final ReplayWindow free = previousWindow;

@@ -1,5 +1,7 @@
 package io.venation.security;
 
+import java.nio.ByteBuffer;
+
 /**
  * Encrypts the datagrams of the sending or of the receiving endpoints of a driver to one peer. Each kind of endpoint
  * has its own key, because both count their datagrams from 0.
@@ -29,15 +31,14 @@ final class SendKey {
     /**
      * Encrypts a datagram in its place.
      *
-     * @param datagram has the contents after {@link DatagramLayout#NONCE_LENGTH} bytes.
+     * @param datagram direct and little-endian, with the contents after {@link DatagramLayout#NONCE_LENGTH} bytes.
      * @param length   of the contents.
      * @param nowNs    the time.
-     * @return the length of the encrypted datagram.
      */
-    int encrypt(final byte[] datagram, final int length, final long nowNs) {
-        ChainKey.U32.set(datagram, DatagramLayout.KEY_NUMBER_OFFSET, number);
-        ChainKey.U64.set(datagram, DatagramLayout.COUNTER_OFFSET, nextCounter(nowNs));
-        return key.encrypt(datagram, length);
+    void encrypt(final ByteBuffer datagram, final int length, final long nowNs) {
+        datagram.putInt(DatagramLayout.KEY_NUMBER_OFFSET, number);
+        datagram.putLong(DatagramLayout.COUNTER_OFFSET, nextCounter(nowNs));
+        key.cipher().encrypt(datagram, length);
     }
 
     /** Returns the counter of the next datagram, and changes the key if it is time. */

@@ -2,6 +2,7 @@ package io.venation.security;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -122,6 +123,24 @@ final class DatagramCipherTest {
         }
     }
 
+    /** The client has no OpenSSL. */
+    @Test
+    void shouldCarryDatagramsBetweenBothImplementations() {
+        final ConnectionKeys atClient = new SharedSecret(new byte[] {4}, "server");
+        final ConnectionKeys atServer = new SharedSecret(new byte[] {4}, "client");
+        final KeyNumbers serverNumbers = serverKeys.accept(client, atServer);
+        final KeyNumbers clientNumbers;
+        System.setProperty(AesGcm.JDK_PROPERTY, "true");
+        try {
+            clientNumbers = clientKeys.accept(server, atClient);
+            clientKeys.sendUnder(server, atClient, serverNumbers);
+        } finally {
+            System.clearProperty(AesGcm.JDK_PROPERTY);
+        }
+        serverKeys.sendUnder(client, atServer, clientNumbers);
+        shouldCarryDatagramsOfAllLengthsBetweenAllEndpoints();
+    }
+
     /** Decrypts with another library, along the chain of keys. */
     @Test
     void shouldMatchBouncyCastle() throws Exception {
@@ -222,20 +241,19 @@ final class DatagramCipherTest {
 
     @Test
     void shouldTakeTheNextKeyAfterItsLastDatagram() {
-        final byte[] plain = new byte[0];
         final SendKey key = new SendKey(7, new byte[32], Long.MAX_VALUE);
-        final byte[] datagram = new byte[64];
+        final ByteBuffer datagram = DatagramCipher.newBuffer();
         for (int i = 1; i < 1 << 23; i++) {
             key.nextCounter(nowNs);
         }
         key.encrypt(datagram, 0, nowNs);
         final ReceiveKey receiver = new ReceiveKey(client, false, new byte[32]);
-        assertEquals(0, receiver.decrypt(datagram, 28, plain));
-        assertEquals((1L << 23) - 1, (long) ChainKey.U64.get(datagram, 4));
+        assertTrue(receiver.decrypt(datagram, 0));
+        assertEquals((1L << 23) - 1, datagram.getLong(4));
         key.encrypt(datagram, 0, nowNs);
-        assertEquals(1L << 23, (long) ChainKey.U64.get(datagram, 4));
-        assertEquals(0, receiver.decrypt(datagram, 28, plain));
-        assertEquals(-1, receiver.decrypt(datagram, 28, plain));
+        assertEquals(1L << 23, datagram.getLong(4));
+        assertTrue(receiver.decrypt(datagram, 0));
+        assertFalse(receiver.decrypt(datagram, 0));
     }
 
     @Test
@@ -320,7 +338,7 @@ final class DatagramCipherTest {
         assertTrue(first.equals(SOURCE));
     }
 
-    /** Only the JDK's AES-GCM allocates: compares with the JDK alone. */
+    /** Only the JDK's AES-GCM allocates. Without OpenSSL, the test compares with the JDK alone. */
     @Test
     void shouldAllocateNothingItself() throws Exception {
         final ByteBuffer plain = ByteBuffer.allocateDirect(1_440);
@@ -338,6 +356,10 @@ final class DatagramCipherTest {
             sent[0] = clientSender.encrypt(plain, server);
             assertNotNull(receiver.receive(buffer));
         });
+        if (AesGcm.usesOpenSsl()) {
+            assertEquals(0, ownBytes);
+            return;
+        }
         final Cipher gcm = Cipher.getInstance("AES/GCM/NoPadding");
         final SecretKeySpec key = new SecretKeySpec(new byte[32], "AES");
         final byte[] contents = new byte[plain.capacity()];
