@@ -145,6 +145,11 @@ final class FrameFetch {
         return count == WINDOW;
     }
 
+    /** Returns whether the frames of an earlier window have not arrived yet. */
+    boolean isReceiving() {
+        return earlierCount > 0;
+    }
+
     /**
      * Requests one more frame. There must be room, and the frame must not be requested yet.
      *

@@ -57,6 +57,8 @@ public final class ReplicaFetch {
      */
     private static final int FOUND_LIMIT = 1_024;
 
+    private static final long WINDOW_BYTES = (long) FrameFetch.WINDOW * LatticeFrame.LENGTH;
+
     /** A small root may keep this many references to nodes of old versions. */
     private static final int OLD_REFERENCE_COUNT = 4_096;
 
@@ -69,6 +71,12 @@ public final class ReplicaFetch {
     private final FrameFetch.Arrival arrival = this::onStored;
     /** Frames found in the target since frames were last received. */
     private int foundCount;
+
+    /**
+     * Bytes below the nodes of the current window. If their chunks fill a window, the nodes are requested at once. The fetch then
+     * requests these chunks while the other nodes arrive, so a long line has no pause between two levels.
+     */
+    private long describedBytes;
 
     /** References to nodes that are complete in the target, from the last calls of {@link #fetchNext}. */
     private final Set<FrameReference> complete = new HashSet<>();
@@ -177,6 +185,7 @@ public final class ReplicaFetch {
      */
     public void begin(final Digest root, final RootKind kind) {
         frames.reset();
+        describedBytes = 0;
         walk.reset();
         root.write(rootDigest);
         if (target.contains(rootDigest)) {
@@ -194,7 +203,10 @@ public final class ReplicaFetch {
     public boolean step() {
         walk.step();
         if (!walk.hasNext()) {
-            frames.fetch(arrival);
+            proceed();
+        }
+        if (!walk.hasNext()) {
+            frames.receive(arrival);
         }
         return walk.hasNext();
     }
@@ -233,9 +245,8 @@ public final class ReplicaFetch {
         }
         if (index != FrameFetch.NOT_WANTED) {
             frames.fetch(arrival);
-        } else if (frames.isFull()) {
-            frames.proceed(arrival);
-            foundCount = 0;
+        } else if (frames.isFull() || describedBytes >= WINDOW_BYTES && !frames.isReceiving()) {
+            proceed();
         }
         if (target.contains(digest)) {
             frames.share();
@@ -246,7 +257,15 @@ public final class ReplicaFetch {
             return true;
         }
         wanted[frames.add(digest)] = reference;
+        describedBytes += reference == null ? 0 : Math.clamp(reference.length(), 0, WINDOW_BYTES);
         return false;
+    }
+
+    /** Requests the current window, and receives the one before it. */
+    private void proceed() {
+        frames.proceed(arrival);
+        foundCount = 0;
+        describedBytes = 0;
     }
 
     private void onStored(final int index, final long digest, final long frame) {

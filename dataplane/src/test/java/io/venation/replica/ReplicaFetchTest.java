@@ -167,8 +167,8 @@ class ReplicaFetchTest {
         private final Set<Digest> asked = new HashSet<>();
         private final Deque<List<Digest>> announced = new ArrayDeque<>();
         private int roundTrips;
-        /** Number of fetches during which the source could already request the frames of the next one. */
-        private int aheadCount;
+        /** Number of fetches after which the source had no other request, so that its line was idle. */
+        private int pauseCount;
 
         private int failingRoundTrip;
 
@@ -195,8 +195,8 @@ class ReplicaFetchTest {
             assertTrue(count > 0 && count <= FETCH_LIMIT, "count=" + count);
             if (!announced.isEmpty()) {
                 assertEquals(announced.remove(), list(digests, count));
-                aheadCount += announced.size();
             }
+            pauseCount += announced.isEmpty() ? 1 : 0;
             for (int i = count - 1; i >= 0; i--) {
                 if (roundTrips == failingRoundTrip && i == count / 2) {
                     throw new FrameSourceException("the source is gone");
@@ -225,12 +225,24 @@ class ReplicaFetchTest {
             assertTrue(result.isComplete());
             assertEquals(all, source.asked);
             assertEquals(all.size(), result.fetched());
-            assertEquals(1 + 1 + 1 + 1 + all.size() / FrameSource.FETCH_LIMIT, source.roundTrips);
-            assertEquals(all.size() / FrameSource.FETCH_LIMIT, source.aheadCount, "a window is requested early");
+            assertEquals(7, source.roundTrips, "four levels, a full window, and two early requests for long files");
+            assertEquals(2, source.pauseCount, "the line is idle only after the root, and at the end");
             assertEquals(all, fixture.reachable(target, root));
             assertEquals(
                     new FetchResult(0, result.fetched() + result.shared(), 0, 0, 0),
                     fetch(target).fetch(root));
+        }
+    }
+
+    /** The line is idle only after the root, and at the end. */
+    @Test
+    void shouldRequestTheChunksOfALongFileWhileItsNodesArrive() throws IOException {
+        final Digest root = SnapshotFixture.write(fixture.source, SnapshotFixture.bytes(3, 70_000_000));
+        try (MappedFrameStore target = fixture.open(folder)) {
+            final FarSource source = new FarSource();
+            assertTrue(fetch(target, source).fetch(root).isComplete());
+            assertEquals(fixture.reachable(fixture.source, root), source.asked);
+            assertEquals(2, source.pauseCount);
         }
     }
 

@@ -61,6 +61,10 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
     private final FramesReplyDecoder framesReply = new FramesReplyDecoder();
     private final Arena arena = Arena.ofAuto();
     private final long single = arena.allocate(LatticeFrame.LENGTH, 64).address();
+    /** Digest of {@link #single} if the last call was a successful {@link #get}; otherwise null. */
+    private Digest singleDigest;
+    /** Whether the next fetch takes {@link #single}. The server does not know of it. */
+    private boolean isSingleAnnounced;
 
     private final FrameRequests frames;
     /** Null while the session works. */
@@ -148,15 +152,18 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
     /**
      * {@inheritDoc}
      *
-     * <p>Valid until the next call. Each call takes a round trip; use {@link #fetch} for several frames.
+     * <p>Valid until the next call. Each call takes a round trip; use {@link #fetch} for several frames. If the next call fetches only
+     * this frame, it needs no round trip.
      */
     @Override
     public long get(final long digest) {
         final boolean[] has = {false};
+        singleDigest = null;
         fetch(digest, 1, (index, frame) -> {
             OffHeap.copy(frame, single, LatticeFrame.LENGTH);
             has[0] = true;
         });
+        singleDigest = has[0] ? Digest.read(digest) : null;
         return has[0] ? single : NOT_FOUND;
     }
 
@@ -167,7 +174,16 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
 
     @Override
     public void announce(final long digests, final int count) {
+        if (!isSingleAnnounced && isSingle(digests, count)) {
+            isSingleAnnounced = true;
+            return;
+        }
+        singleDigest = isSingleAnnounced ? singleDigest : null;
         frames.announce(digests, count);
+    }
+
+    private boolean isSingle(final long digests, final int count) {
+        return count == 1 && singleDigest != null && singleDigest.equals(Digest.read(digests));
     }
 
     @Override
@@ -176,6 +192,12 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
             throw new IllegalArgumentException("count=" + count + ": must be 0.." + FETCH_LIMIT);
         }
         if (count == 0) {
+            return;
+        }
+        if (isSingle(digests, count)) {
+            singleDigest = null;
+            isSingleAnnounced = false;
+            sink.onFrame(0, single);
             return;
         }
         begin();
@@ -311,6 +333,7 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
             throw new SessionException("the session with " + session.peer() + " has ended");
         }
         isBroken = true;
+        singleDigest = null;
         roundTrips++;
         session.progressed();
     }

@@ -84,6 +84,25 @@ class StoreClientTest {
                         TestServe.fetch(target, FetchListener.NONE, peer).fetch(root);
                 assertEquals(result.fetched(), again.shared());
                 assertEquals(4, peer.roundTrips(), "nothing is asked for that is there");
+                try (MappedFrameStore other = TestServe.open(folder.resolve("other"));
+                        Arena arena = Arena.ofConfined()) {
+                    final long digest = arena.allocate(32).address();
+                    root.write(digest);
+                    assertTrue(peer.get(digest) != FrameSource.NOT_FOUND);
+                    assertEquals(
+                            result,
+                            TestServe.fetch(other, FetchListener.NONE, peer).fetch(root));
+                    assertEquals(8, peer.roundTrips(), "the root is requested once");
+
+                    final long missing = arena.allocate(32).address();
+                    final List<Integer> found = new ArrayList<>();
+                    peer.get(digest);
+                    peer.announce(digest, 1);
+                    peer.announce(missing, 1);
+                    peer.fetch(digest, 1, (index, frame) -> found.add(index));
+                    peer.fetch(missing, 1, (index, frame) -> found.add(-1));
+                    assertEquals(List.of(0), found);
+                }
                 try (MappedFrameStore source = TestServe.open(folder.resolve("source"))) {
                     assertEquals(TestServe.addresses(source), TestServe.addresses(target));
                     assertEquals(
