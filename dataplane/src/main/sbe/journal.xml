@@ -45,6 +45,7 @@
     <field name="isCopy" id="9" type="uint64" description="all bits set if the frames come from another site, 0 if they originate here; most bits decide"/>
     <field name="refusedDatagrams" id="10" type="uint64" description="dropped by the processes that connect to other sites"/>
     <field name="damagedAgain" id="11" type="uint64" description="the same as damagedSequence; otherwise the disk has changed one of them"/>
+    <field name="requiredSites" id="12" type="uint64" description="a segment stays until it is durable at so many other sites; set by the last writer"/>
   </sbe:message>
   <sbe:message name="PeerEntry" id="3" blockLength="512" description="state of the stream at another site, from the third page of the control file">
     <field name="name" id="1" type="PeerName"/>

@@ -59,6 +59,7 @@ public final class JournalControl implements AutoCloseable {
     private static final int DURABLE_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.durableBeforeEncodingOffset();
     private static final int IS_COPY_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.isCopyEncodingOffset();
     private static final int REFUSED_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.refusedDatagramsEncodingOffset();
+    private static final int REQUIRED_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.requiredSitesEncodingOffset();
     /** From the first copy of a position to the head, and to the second copy. */
     private static final int HEAD_OFFSET = Long.BYTES;
 
@@ -514,6 +515,22 @@ public final class JournalControl implements AutoCloseable {
             }
         }
         return replicated;
+    }
+
+    /**
+     * Keeps each segment until it is durable at a number of other sites, whatever the {@link Retention} of any process is. A
+     * new site begins at the first kept frame, so {@link #replicated} would otherwise include frames that exist nowhere.
+     *
+     * @param count of sites, 0..{@value #PEER_LIMIT}. It applies until the next call.
+     */
+    public void requireSites(final int count) {
+        set(REQUIRED_OFFSET, count);
+    }
+
+    /** Returns the end of the frames that may be deleted, see {@link #requireSites}. A copy has no writer that waits. */
+    long deletable() {
+        final int count = Math.clamp(get(REQUIRED_OFFSET), 0, PEER_LIMIT);
+        return count == 0 || isCopy() ? Long.MAX_VALUE : replicated(count);
     }
 
     private long durableAt(final int index) {

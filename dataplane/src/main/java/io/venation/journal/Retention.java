@@ -5,7 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Limits the size and the age of a journal. The newest segment always stays.
+ * Limits the size and the age of a journal. The newest segment always stays, and so do segments that still wait for their
+ * acknowledgement by other sites ({@link JournalControl#requireSites}).
  *
  * @param bytes maximum size of all segments, &gt; 0.
  * @param ageMs maximum age of a segment since its last write, in milliseconds, &gt; 0.
@@ -28,7 +29,7 @@ public record Retention(long bytes, long ageMs) {
         }
         final long[] segments = SegmentFiles.list(directory);
         final long segmentLength = SegmentFiles.offset(control.header().segmentFrames());
-        for (int i = 0; i < segments.length - 1; i++) {
+        for (int i = 0; i < segments.length - 1 && segments[i + 1] <= control.deletable(); i++) {
             final Path path = SegmentFiles.path(directory, segments[i]);
             final boolean isOld = nowMs - Files.getLastModifiedTime(path).toMillis() > ageMs;
             if (!isOld && (segments.length - i) * segmentLength <= bytes) {

@@ -327,15 +327,16 @@ class FrameJournalTest {
         frames.check(directory(), 0, 20);
     }
 
-    @Test
-    void shouldLoseNoDurableFrameInALossOfPower() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLoseNoDurableFrameInALossOfPower(final boolean isCopy) throws Exception {
         final SplittableRandom random = new SplittableRandom(SEED);
         for (int loss = 0; loss < LOSS_COUNT; loss++) {
             final String context = "seed=" + SEED + " loss=" + loss;
             final Path directory = Files.createDirectories(folder.resolve(context));
             final PowerLoss files = new PowerLoss(directory);
             final FrameJournal journal = FrameJournal.create(
-                    directory, NumberedFrames.header(), frames.kernels, SystemEpochClock.INSTANCE, false, files);
+                    directory, NumberedFrames.header(), frames.kernels, SystemEpochClock.INSTANCE, isCopy, files);
             files.failAt(random.nextInt(1, 20));
             long durable = 0;
             long written = 0;
@@ -354,7 +355,7 @@ class FrameJournalTest {
             journal.abandon();
             final Path left = folder.resolve(context + " left");
             files.leave(left, random);
-            try (FrameJournal recovered = FrameJournal.open(left, frames.kernels, SystemEpochClock.INSTANCE, false)) {
+            try (FrameJournal recovered = FrameJournal.open(left, frames.kernels, SystemEpochClock.INSTANCE, isCopy)) {
                 assertTrue(recovered.next() >= durable && recovered.next() <= written, context);
                 frames.append(recovered, 3);
                 written = recovered.next();
@@ -461,7 +462,7 @@ class FrameJournalTest {
 
     /** The process has started while the system's clock was 30 days ahead. */
     @Test
-    void shouldDeleteNothingAfterAStartWithAWrongClock() throws Exception {
+    void shouldFollowAClockThatIsCorrectedAfterTheStart() throws Exception {
         final long[] nowMs = {System.currentTimeMillis() + TimeUnit.DAYS.toMillis(30)};
         final SteadyClock clock = new SteadyClock(() -> nowMs[0], System::nanoTime);
         nowMs[0] = System.currentTimeMillis();

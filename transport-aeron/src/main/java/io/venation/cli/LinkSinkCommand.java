@@ -84,7 +84,7 @@ final class LinkSinkCommand extends StorageCommand {
                     "--name=" + known + ": must have 1.." + PeerStatus.NAME_LIMIT + " bytes of printable text");
         }
         final HostPort address = network.peer(source);
-        final KeyDirectory keys = network.keys(address, null);
+        final KeyDirectory keys = network.keys(address, "read and change the stream");
         receivePort.requireFree();
         Interruption.defer();
         try (EmbeddedDriver driver = EmbeddedDriver.launch();

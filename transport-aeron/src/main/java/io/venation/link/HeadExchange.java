@@ -11,6 +11,7 @@ import io.venation.session.Session;
 import io.venation.session.SessionException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.Future;
 import org.agrona.DirectBuffer;
 
 /**
@@ -37,6 +38,8 @@ final class HeadExchange {
 
     /** Value of {@link HeadSigner#signedCount} when all statements were sent. */
     private int seenCount = -1;
+    /** Checks and stores the last statement of the other end; or null. */
+    private Future<?> keeping;
 
     /**
      * Creates an exchange that starts before the position of the other end, because the last statements may have been lost.
@@ -61,6 +64,20 @@ final class HeadExchange {
                         - control.header().segmentFrames());
     }
 
+    /** Returns false for a statement if the last one is not stored yet. So the other end cannot fill the worker's queue. */
+    boolean isReadyFor(final int templateId) {
+        if (keeping != null && keeping.isDone()) {
+            final Future<?> done = keeping;
+            keeping = null;
+            try {
+                HeadSigner.requireSuccess(done);
+            } catch (final IOException e) { // for example a full disk: the frames are more important
+                signer.report(e);
+            }
+        }
+        return keeping == null || templateId != SignedHeadDecoder.TEMPLATE_ID;
+    }
+
     /** Keeps a statement of the other end. Returns false if the message is another one. */
     boolean onMessage(final MessageHeaderDecoder header, final DirectBuffer buffer, final int offset) {
         if (header.templateId() != SignedHeadDecoder.TEMPLATE_ID) {
@@ -81,10 +98,11 @@ final class HeadExchange {
             final boolean isOwn =
                     peer != null && peer.id().equals(head.node()); // false for a moment after a change of keys
             if (isOwn && head.firstSequence() >= control.first()) {
-                SignedHeads.keep(
-                        directory, head, head.tree().size() == control.header().segmentFrames());
+                final boolean isComplete =
+                        head.tree().size() == control.header().segmentFrames();
+                keeping = signer.submit(() -> SignedHeads.keep(directory, head, isComplete));
             }
-        } catch (final IOException e) { // for example a full disk: the frames are more important
+        } catch (final IOException e) {
             signer.report(e);
         }
         return true;

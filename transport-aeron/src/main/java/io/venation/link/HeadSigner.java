@@ -9,6 +9,7 @@ import io.venation.journal.JournalRepair;
 import io.venation.journal.SegmentHeader;
 import io.venation.merkle.CompactRange;
 import io.venation.merkle.MerkleHasher;
+import io.venation.merkle.TreeHead;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptChain;
 import io.venation.receipt.ReceiptIds;
@@ -19,8 +20,14 @@ import io.venation.session.SessionContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.agrona.LangUtil;
 import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.NanoClock;
 
@@ -28,7 +35,8 @@ import org.agrona.concurrent.NanoClock;
  * Signs which frames this journal has on disk: at the end of each segment, and every second while frames arrive. It
  * compares the receipts with the head of the chain first, so it signs no damaged ones.
  *
- * <p>One thread: that of the {@link LinkSource} or {@link LinkSink}.
+ * <p>One thread: that of the {@link LinkSource} or {@link LinkSink}. A worker computes and writes the signatures, because the frames
+ * would otherwise wait for up to 10 ms in each second.
  */
 final class HeadSigner implements AutoCloseable {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -46,6 +54,7 @@ final class HeadSigner implements AutoCloseable {
     private final Path directory;
     private final JournalControl control;
     private final Consumer<String> log;
+    private final Executor worker;
     private final JournalReader reader;
     private final ReceiptIds receiptIds;
     private final ReceiptChain chain;
@@ -75,10 +84,19 @@ final class HeadSigner implements AutoCloseable {
     /** Position up to which the tree must grow before the next signature; null if all durable frames are signed. */
     private JournalControl.Position goal;
 
+    /** Signs the {@link #tree} at the {@link #goal}; null while the tree grows. */
+    private Future<?> signature;
+
     private long checkedNs;
     private long restUntilNs;
     private int signedCount;
     private String failure = "";
+
+    /** Work for the worker. */
+    @FunctionalInterface
+    interface Task {
+        void run() throws IOException;
+    }
 
     HeadSigner(
             final KeyDirectory keys,
@@ -86,7 +104,9 @@ final class HeadSigner implements AutoCloseable {
             final NanoClock clock,
             final Path directory,
             final JournalControl control,
-            final Consumer<String> log) {
+            final Consumer<String> log,
+            final Executor worker) {
+        this.worker = worker;
         this.keys = keys;
         this.kernels = kernels;
         this.clock = clock;
@@ -110,21 +130,35 @@ final class HeadSigner implements AutoCloseable {
             final Consumer<String> log) {
         return context.nodes() == null
                 ? null
-                : new HeadSigner(context.nodes().keys(), context.kernels(), context.clock(), directory, control, log);
+                : new HeadSigner(
+                        context.nodes().keys(),
+                        context.kernels(),
+                        context.clock(),
+                        directory,
+                        control,
+                        log,
+                        Executors.newSingleThreadExecutor(Thread.ofPlatform()
+                                .daemon()
+                                .name("venation-signer")
+                                .factory()));
     }
 
     /** Runs one turn. An error of the disk stops neither the stream nor the signatures of other segments. */
     int doWork() {
         final long nowNs = clock.nanoTime();
-        if (nowNs - restUntilNs < 0 || goal == null && nowNs - checkedNs < INTERVAL_NS) {
+        if (nowNs - restUntilNs < 0
+                || goal == null && nowNs - checkedNs < INTERVAL_NS
+                || signature != null && !signature.isDone()) {
             return 0;
         }
         try {
             if (goal == null) {
                 checkedNs = nowNs;
                 findGoal(nowNs);
-            } else {
+            } else if (signature == null) {
                 grow();
+            } else {
+                onSigned();
             }
         } catch (final IOException e) {
             report(e);
@@ -277,17 +311,45 @@ final class HeadSigner implements AutoCloseable {
     private void sign() throws IOException {
         final NodeKey key = keys.key();
         final boolean isComplete = tree.end() == segment.segmentFrames();
-        SignedHeads.write(
-                directory, SignedHead.sign(segment, tree.head(), System.currentTimeMillis(), key), isComplete);
+        final SegmentHeader header = segment;
+        final TreeHead head = tree.head();
+        signature = submit(() -> SignedHeads.write(
+                directory, SignedHead.sign(header, head, System.currentTimeMillis(), key), isComplete));
+    }
+
+    private void onSigned() throws IOException {
+        final Future<?> done = signature;
+        signature = null;
+        requireSuccess(done);
         signedCount++;
         failure = "";
         goal = null;
-        if (isComplete) {
+        if (tree.end() == segment.segmentFrames()) {
             if (segment.firstSequence() < latest) {
                 late.addLong(segment.firstSequence());
             }
             unsigned.remove(segment.firstSequence());
             leave();
+        }
+    }
+
+    /** Runs a task on the worker. When it is done, call {@link #requireSuccess}. */
+    Future<?> submit(final Task task) {
+        final FutureTask<Void> future = new FutureTask<>(() -> {
+            task.run();
+            return null;
+        });
+        worker.execute(future);
+        return future;
+    }
+
+    /** Throws the exception of a task that is done, if it has failed. */
+    static void requireSuccess(final Future<?> task) throws IOException {
+        if (task.state() == Future.State.FAILED) {
+            if (task.exceptionNow() instanceof final IOException e) {
+                throw e;
+            }
+            LangUtil.rethrowUnchecked(task.exceptionNow());
         }
     }
 
@@ -315,8 +377,12 @@ final class HeadSigner implements AutoCloseable {
         return signedCount;
     }
 
+    /** Waits until the worker has written its signatures. */
     @Override
     public void close() {
+        if (worker instanceof final ExecutorService own) {
+            own.close();
+        }
         reader.close();
     }
 }

@@ -12,8 +12,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Reads the metrics of a link from its journal. The Aeron counters of a sink end with its connection, but the journal also
- * knows how far an unreachable sink is behind.
+ * Reads the metrics of a link from its journal. Unlike the Aeron counters of a source, the journal also exists at a sink.
  *
  * @param directory of the journal. While it has none, there are no values.
  */

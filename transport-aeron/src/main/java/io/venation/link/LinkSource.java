@@ -16,7 +16,9 @@ import io.venation.store.StoreLock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -54,6 +56,8 @@ public final class LinkSource implements Agent, AutoCloseable {
     private final JournalControl control;
     private final SessionServer server;
     private final Map<String, SourceSession> sinks = new HashMap<>();
+    /** Contains all sites of the journal, also the unreachable ones. */
+    private final Map<String, SinkCounters> counters = new HashMap<>();
     /** Null if the sessions use no keys. */
     private final HeadSigner signer;
 
@@ -121,8 +125,23 @@ public final class LinkSource implements Agent, AutoCloseable {
             refused.record(context.aeron(), control);
             recover();
             options.retention().apply(options.directory(), control, nowMs());
+            updateCounters();
         }
         return work;
+    }
+
+    private void updateCounters() throws IOException {
+        final Set<String> former = new HashSet<>(counters.keySet());
+        for (final PeerStatus site : control.peers()) {
+            final String name = site.name();
+            former.remove(name);
+            counters.computeIfAbsent(name, _ -> new SinkCounters(context.aeron(), name))
+                    .set(
+                            site,
+                            Math.max(0, control.written() - site.durable()),
+                            control.ageMs(options.directory(), site.durable(), nowMs()));
+        }
+        former.forEach(name -> counters.remove(name).close());
     }
 
     /** Ends the agent if its journal was deleted or replaced. */
@@ -195,6 +214,7 @@ public final class LinkSource implements Agent, AutoCloseable {
     /** Ends all sessions. */
     @Override
     public void close() {
+        CloseHelper.quietCloseAll(counters.values());
         CloseHelper.quietCloseAll(server, signer, control);
     }
 }

@@ -44,6 +44,11 @@ public final class LinkWriter implements AutoCloseable {
             final Retention retention) {
         this.journal = journal;
         this.acknowledgement = acknowledgement;
+        journal.control()
+                .requireSites(
+                        acknowledgement instanceof final Acknowledgement.Replicated replicated
+                                ? replicated.siteCount()
+                                : 0);
         commit = new JournalCommit(journal, retention, SystemNanoClock.INSTANCE);
         sealer = new FrameSealer(kernels, journal.suite(), true);
     }
@@ -129,7 +134,8 @@ public final class LinkWriter implements AutoCloseable {
     /**
      * Returns the end of the acknowledged frames. Any thread.
      *
-     * @return all frames before this sequence have the safety that the {@link Acknowledgement} names.
+     * @return all frames before this sequence have the safety that the {@link Acknowledgement} names, except those that were deleted
+     *     before this writer was opened.
      */
     public long acknowledged() {
         return switch (acknowledgement) {

@@ -40,14 +40,15 @@ final class SinkCounters implements AutoCloseable {
     }
 
     void set(final PeerStatus status, final long behindFrames, final long behindMs) {
+        final boolean isStreaming = status.isStreaming();
         set(0, status.durable());
         set(1, behindFrames);
         set(2, behindMs);
-        set(3, status.roundTripNs());
-        set(4, status.bytesPerSecond());
+        set(3, isStreaming ? status.roundTripNs() : PeerStatus.UNKNOWN);
+        set(4, isStreaming ? status.bytesPerSecond() : 0);
         set(5, behindFrames * SealedFrameLayout.LENGTH);
-        set(6, status.lossPpm());
-        set(7, status.lineBytesPerSecond());
+        set(6, isStreaming ? status.lossPpm() : PeerStatus.UNKNOWN);
+        set(7, isStreaming ? status.lineBytesPerSecond() : PeerStatus.UNKNOWN);
     }
 
     private void set(final int index, final long value) {

@@ -114,7 +114,8 @@ final class SinkSession implements SessionHandler, FrameBlockHandler {
 
     @Override
     public boolean isReadyFor(final int templateId) {
-        return templateId != BatchDecoder.TEMPLATE_ID || repeats != null && repeats.isComplete();
+        return (templateId != BatchDecoder.TEMPLATE_ID || repeats != null && repeats.isComplete())
+                && (heads == null || heads.isReadyFor(templateId));
     }
 
     @Override

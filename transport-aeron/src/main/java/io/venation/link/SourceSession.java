@@ -80,8 +80,6 @@ final class SourceSession implements SessionHandler {
     /** Null until the sink receives frames. */
     private PeerStatus status;
 
-    private SinkCounters counters;
-
     /** Null if the sink wants all frames in full. */
     private RepeatedFrames repeated;
 
@@ -129,7 +127,7 @@ final class SourceSession implements SessionHandler {
 
     @Override
     public boolean isReadyFor(final int templateId) {
-        return !isReplaced && session.flush() == 1;
+        return !isReplaced && session.flush() == 1 && (heads == null || heads.isReadyFor(templateId));
     }
 
     @Override
@@ -210,7 +208,6 @@ final class SourceSession implements SessionHandler {
             status = source.enter(name, this);
             status.durable(next, source.nowMs());
             status.streaming(true);
-            counters = new SinkCounters(context.aeron(), name);
             beatNext = next;
             if (session.node() != null) {
                 heads = new HeadExchange(
@@ -292,7 +289,7 @@ final class SourceSession implements SessionHandler {
         return work > 0 ? work : session.await(LinkProtocol.SINK_SILENCE_NS, "has not answered");
     }
 
-    private void beat() throws IOException {
+    private void beat() {
         final long nowNs = context.clock().nanoTime();
         final LineStatus line = source.lineStatus(session.framePublication());
         status.streaming(true); // another source that starts on this journal resets it
@@ -305,10 +302,6 @@ final class SourceSession implements SessionHandler {
                 isMeasured ? line.lossPpm() : PeerStatus.UNKNOWN,
                 beatNs == 0 ? 0 : (long) (bytes * NS_PER_SECOND / (nowNs - beatNs)),
                 isMeasured ? line.bytesPerSecond() : PeerStatus.UNKNOWN);
-        counters.set(
-                status,
-                Math.max(0, control.written() - status.durable()),
-                control.ageMs(source.directory(), status.durable(), source.nowMs()));
         beatNs = nowNs;
         beatNext = next;
         beatLineBytes = lineBytes;
@@ -450,7 +443,7 @@ final class SourceSession implements SessionHandler {
 
     @Override
     public void release() {
-        CloseHelper.quietCloseAll(frames, sent, reported, repair, counters, repeated);
+        CloseHelper.quietCloseAll(frames, sent, reported, repair, repeated);
     }
 
     /** Finds out whether a frame that the sink has rejected is damaged here, so that another sink can replace it. */

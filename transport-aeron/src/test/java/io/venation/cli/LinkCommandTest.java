@@ -12,10 +12,12 @@ import io.venation.hashing.Kernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
+import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
 import io.venation.receipt.ReceiptLayout;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -190,6 +192,60 @@ final class LinkCommandTest {
                                     "(?s).*site-b +streaming +1 +2 frames, 24.9 kB, \\d+ m?s +81.0 ms, 0.1 % lost, 96 of 101"
                                             + " Mbit/s\nsite-c +unreachable +0 +3 frames, 37.3 kB, \\d+ m?s +no answer since .*"),
                     status::toString);
+            final Map<?, ?> site = (Map<?, ?>) ((List<?>) JSON.std
+                            .mapFrom(link("status", journal(), "--json").out())
+                            .get("sites"))
+                    .getFirst();
+            Map.of(
+                            "name",
+                            "site-b",
+                            "state",
+                            "streaming",
+                            "durable",
+                            1,
+                            "behind_frames",
+                            2,
+                            "behind_bytes",
+                            24_896,
+                            "round_trip_ns",
+                            81_000_000,
+                            "loss_ppm",
+                            1_000,
+                            "bytes_per_second",
+                            12_000_000,
+                            "line_bytes_per_second",
+                            12_625_000)
+                    .forEach((name, value) -> assertEquals(value, site.get(name), name));
+        }
+    }
+
+    @Test
+    void shouldReadAgesAndSizes() {
+        final KeepOption.Converter keep = new KeepOption.Converter();
+        assertEquals(new Retention(Long.MAX_VALUE, 43_200_000), keep.convert("12h"));
+        assertEquals(new Retention(Long.MAX_VALUE, 604_800_000), keep.convert("7d"));
+        assertEquals(new Retention(500_000_000, Long.MAX_VALUE), keep.convert("500m"));
+        assertEquals(new Retention(200_000_000_000L, Long.MAX_VALUE), keep.convert("200g"));
+        assertEquals(new Retention(2_000_000_000_000L, Long.MAX_VALUE), keep.convert("2t"));
+    }
+
+    /** The source has left out frames itself. The sink has no {@code --name}. */
+    @Test
+    void shouldContinueAfterMissingFramesWithRestart() throws Exception {
+        final String address = FreePort.findAddress();
+        assertEquals(0, linkWithInput(bytes(20), "write", journal()).exitCode());
+        try (FrameJournal journal =
+                FrameJournal.open(Path.of(journal()), Kernels.select(), SystemEpochClock.INSTANCE, true)) {
+            journal.restart(FrameJournal.SEGMENT_FRAMES, SegmentHeader.NO_HEAD);
+        }
+        assertEquals(0, linkWithInput(bytes(20), "write", journal()).exitCode());
+        try (Forked source = start("source", journal(), "--listen", address);
+                Forked sink = start("sink", address, folder.resolve("copy").toString(), "--restart")) {
+            final String row = "(?s).*\n\\Q" + InetAddress.getLocalHost().getHostName() + "\\E +streaming +4,097 .*";
+            sink.waitFor(() -> link("status", journal()).out().matches(row));
+            assertTrue(sink.err().contains("the frames from 1 to 4095 are missing here"), sink.err());
+            sink.interrupt();
+            source.interrupt();
         }
     }
 

@@ -44,6 +44,9 @@ final class TuneLinkCommandTest {
                         "keep",
                         "4559g"),
                 settings);
+        for (final String key : settings.stringPropertyNames()) {
+            assertTrue(run.out().matches("(?s).*# [^\n]+\n\\Q" + key + "\\E=.*"), key + " has no reason: " + run);
+        }
         assertTrue(run.out().contains("\n#parity=10\n"), run::toString);
     }
 

@@ -82,7 +82,7 @@ final class FrameProofTest {
     /** Runs a signer until it has signed all durable frames. */
     private void sign(final Path directory, final KeyDirectory keys) throws IOException {
         try (JournalControl control = JournalControl.open(directory);
-                HeadSigner signer = new HeadSigner(keys, kernels, clock, directory, control, log::add)) {
+                HeadSigner signer = new HeadSigner(keys, kernels, clock, directory, control, log::add, Runnable::run)) {
             for (int second = 0; second < 2; second++) { // the signer continues after a gap in the next second
                 clock.update(clock.nanoTime() + 2_000_000_000L);
                 while (signer.doWork() > 0) {
@@ -169,6 +169,32 @@ final class FrameProofTest {
     }
 
     @Test
+    void shouldSignOnlyDurableFrames() throws IOException {
+        write(journal, 2);
+        try (LinkWriter writer = LinkWriter.open(journal, kernels, new Acknowledgement.Written(), Retention.ALL)) {
+            assertEquals(2, writer.offer(new UnsafeBuffer(new byte[1]), 0, 1));
+            sign(journal, sink);
+            assertEquals(2, signedFrames(journal, 0));
+        }
+    }
+
+    /** The thread of the frames goes on while the worker signs. */
+    @Test
+    void shouldLeaveTheSignatureToTheWorker() throws IOException {
+        write(journal, 2);
+        final List<Runnable> tasks = new ArrayList<>();
+        try (JournalControl control = JournalControl.open(journal);
+                HeadSigner signer = new HeadSigner(source, kernels, clock, journal, control, log::add, tasks::add)) {
+            signNext(signer, 2);
+            signNext(signer, 2);
+            assertEquals(List.of(1, 0, 0), List.of(tasks.size(), signer.signedCount(), signedFrames(journal, 0)));
+            tasks.getFirst().run();
+            signNext(signer, 2);
+            assertEquals(List.of(1, 1, 2), List.of(tasks.size(), signer.signedCount(), signedFrames(journal, 0)));
+        }
+    }
+
+    @Test
     void shouldSignNoDamagedReceipt() throws IOException {
         write(journal, 20);
         final Path segment = journal.resolve("frames-%016d".formatted(SEGMENT_FRAMES));
@@ -208,7 +234,7 @@ final class FrameProofTest {
         Files.move(segment, elsewhere);
         Files.createDirectory(segment);
         try (JournalControl control = JournalControl.open(journal);
-                HeadSigner signer = new HeadSigner(source, kernels, clock, journal, control, log::add)) {
+                HeadSigner signer = new HeadSigner(source, kernels, clock, journal, control, log::add, Runnable::run)) {
             for (int turn = 0; turn < 5; turn++) {
                 signNext(signer, 1);
             }
@@ -285,8 +311,8 @@ final class FrameProofTest {
         write(journal, 20);
         final long[] nowNs = {0};
         try (JournalControl control = JournalControl.open(journal);
-                HeadSigner signer =
-                        new HeadSigner(source, kernels, () -> nowNs[0] += 1_000_000, journal, control, log::add)) {
+                HeadSigner signer = new HeadSigner(
+                        source, kernels, () -> nowNs[0] += 1_000_000, journal, control, log::add, Runnable::run)) {
             while (signer.signedCount() < 3) {
                 if (signer.doWork() > 0) {
                     assertEquals(0, signer.doWork());

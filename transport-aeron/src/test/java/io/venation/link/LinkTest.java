@@ -35,6 +35,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -64,6 +65,8 @@ final class LinkTest {
     private int port;
     private Path origin;
     private long firstValue;
+    /** Of the sources and sinks that the test starts next. */
+    private Retention kept = Retention.ALL;
 
     @BeforeEach
     void launch() throws IOException {
@@ -112,7 +115,7 @@ final class LinkTest {
         return new LinkSource(
                 context(),
                 SessionEndpoint.at("127.0.0.1", port),
-                new LinkSource.Options(directory, Retention.ALL, mtu, publication -> null, log::add));
+                new LinkSource.Options(directory, kept, mtu, publication -> null, log::add));
     }
 
     private LinkSink sink(final String name, final boolean restarts) throws IOException {
@@ -121,12 +124,7 @@ final class LinkTest {
                 context(),
                 () -> SessionEndpoint.to("127.0.0.1", sourcePort, 0),
                 new LinkSink.Options(
-                        folder.resolve(name),
-                        name,
-                        restarts,
-                        name.startsWith("deduplicated"),
-                        Retention.ALL,
-                        log::add));
+                        folder.resolve(name), name, restarts, name.startsWith("deduplicated"), kept, log::add));
     }
 
     /** A service manager starts them together. Both must use the same stream. */
@@ -258,13 +256,76 @@ final class LinkTest {
             }
         }
         write(20);
-        try (LinkSource source = source(origin, 0);
-                LinkSink sink = sink("copy", false);
-                LinkSink old = sink("backup", false)) {
-            Turns.until(() -> hasAll(source, "copy", "backup"), source, sink, old);
+        try (LinkSource source = source(origin, 0)) {
+            try (LinkSink sink = sink("copy", false)) {
+                Turns.until(() -> hasAll(source, "copy"), source, sink);
+            }
+            assertSame(origin, copy);
+            IoUtil.delete(copy.toFile(), false);
+            Files.move(backup, copy);
+            try (LinkSink sink = sink("copy", false)) {
+                Turns.until(() -> source.control().peer("copy").durable() == 20, source, sink);
+                Turns.until(() -> hasAll(source, "copy"), source, sink);
+            }
         }
         assertSame(origin, copy);
-        assertSame(origin, backup);
+    }
+
+    @Test
+    void shouldAcknowledgeWrittenFramesWithoutAForce() throws Exception {
+        try (LinkWriter writer = LinkWriter.open(origin, kernels, new Acknowledgement.Written(), Retention.ALL);
+                JournalControl control = JournalControl.open(origin)) {
+            assertEquals(0, writer.offer(payload, 0, 1));
+            assertEquals(List.of(1L, 0L), List.of(writer.acknowledged(), control.durable()));
+        }
+    }
+
+    /** A new sink begins at the first kept frame. If earlier ones were deleted, it would acknowledge frames that exist nowhere. */
+    @Test
+    void shouldDeleteFramesOnlyAfterTheirAcknowledgement() throws Exception {
+        final int count = 5 * SEGMENT_FRAMES;
+        final Path copy = folder.resolve("copy");
+        kept = TWO_SEGMENTS;
+        try (LinkWriter writer = LinkWriter.open(origin, kernels, new Acknowledgement.Replicated(1), kept);
+                LinkSource source = source(origin, 0)) {
+            for (int i = 0; i < count; i++) {
+                writer.offer(payload, 0, 1);
+            }
+            writer.commit().doWork();
+            source.doWork();
+            assertEquals(List.of(0L, 0L), List.of(source.control().first(), writer.acknowledged()));
+            kept = Retention.ALL;
+            try (LinkSink sink = sink("copy", false)) {
+                Turns.until(() -> writer.acknowledged() == count, source, sink);
+            }
+            assertEquals(0, read(copy, 0));
+            Turns.until(() -> source.control().first() == 3 * SEGMENT_FRAMES, source);
+            kept = TWO_SEGMENTS;
+            try (LinkSink sink = sink("copy", false);
+                    JournalControl control = JournalControl.open(copy)) {
+                Turns.until(() -> control.first() == 3 * SEGMENT_FRAMES, source, sink);
+            }
+        }
+    }
+
+    @Test
+    void shouldShowAnUnreachableSinkInTheCounters() throws Exception {
+        write(10);
+        try (LinkSource source = source(origin, 0)) {
+            try (LinkSink sink = sink("copy", false)) {
+                Turns.until(() -> hasAll(source, "copy"), source, sink);
+            }
+            Turns.until(() -> !source.control().peer("copy").isStreaming(), source);
+            source.control().peer("copy").line(1, 1, 1, 1); // as if the last connection had measured this
+            write(3);
+            Turns.until(
+                    () -> counter("venation link ms behind: copy") > 0
+                            && counter("venation link frames behind: copy") == 3,
+                    source);
+            assertEquals(0, counter("venation link bytes per second: copy"));
+            assertEquals(10, counter("venation link frames durable there: copy"));
+            assertEquals(3 * SealedFrameLayout.LENGTH, counter("venation link bytes behind: copy"));
+        }
     }
 
     @Test

@@ -16,7 +16,13 @@ public final class SegmentSigner {
     public static void sign(final Path journal, final KeyDirectory keys, final int segmentCount) throws Exception {
         try (JournalControl control = JournalControl.open(journal);
                 HeadSigner signer = new HeadSigner(
-                        keys, Kernels.select(), SystemNanoClock.INSTANCE, journal, control, Assertions::fail)) {
+                        keys,
+                        Kernels.select(),
+                        SystemNanoClock.INSTANCE,
+                        journal,
+                        control,
+                        Assertions::fail,
+                        Runnable::run)) {
             Turns.until(() -> signer.signedCount() == segmentCount, Turns.of(signer::doWork));
         }
     }
