@@ -126,7 +126,8 @@ public final class BenchLinkCommand implements VenationCommand {
             description =
                     "Transfers to compare with TCP BBR (default: cubic,send,open; --all selects all). `cubic` is TCP cubic."
                             + " `open` is `send --open`, and `buffer` is the same with the socket buffers that Linux allows by"
-                            + " default. `sync` is `snapshot sync`. `share` is `send` beside a TCP BBR connection.")
+                            + " default. `sync` is `snapshot sync`, and `opensync` is the same with --open."
+                            + " `share` is `send` beside a TCP BBR connection.")
     private EnumSet<Variant> variants;
 
     @Option(
@@ -166,6 +167,7 @@ public final class BenchLinkCommand implements VenationCommand {
         OPEN,
         BUFFER,
         SYNC,
+        OPENSYNC,
         SHARE
     }
 
@@ -236,7 +238,8 @@ public final class BenchLinkCommand implements VenationCommand {
                 case SEND -> rates.put("send", transfers.send(line, seed, false));
                 case OPEN -> rates.put("send --open", transfers.send(line, seed, true));
                 case BUFFER -> rates.put("small socket buffer", transfers.sendWithSmallBuffers(line, seed));
-                case SYNC -> rates.put("sync", transfers.sync(line, seed));
+                case SYNC -> rates.put("sync", transfers.sync(line, seed, false));
+                case OPENSYNC -> rates.put("sync --open", transfers.sync(line, seed, true));
                 case SHARE -> rates.putAll(transfers.share(line, seed));
             }
         }

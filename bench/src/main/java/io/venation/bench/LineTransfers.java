@@ -161,18 +161,20 @@ final class LineTransfers {
         }
     }
 
-    /** Returns the bytes per second of {@code venation snapshot sync}, from a served store to a new one. */
-    double sync(final LineSettings settings, final int seed) throws IOException, InterruptedException {
+    /** Returns the bytes per second of {@code venation snapshot sync} into a new store, with keys or with {@code --open}. */
+    double sync(final LineSettings settings, final int seed, final boolean isOpen)
+            throws IOException, InterruptedException {
         final String address = Site.A.address() + ":" + PORT;
         final String source = folder.resolve("source").toString();
         final String target = folder.resolve("target").toString();
         final String smallTarget = folder.resolve("small-target").toString();
-        final String keys = keysOption(Site.B);
+        final String keys = isOpen ? "--open" : keysOption(Site.B);
+        final String serverKeys = isOpen ? "--open" : keysOption(Site.A);
         try (EmulatedLine line = line(settings, seed)) {
             if (roots.isEmpty()) {
                 roots = List.of(put(line, smallFile, source), put(line, file, source));
             }
-            line.startVenation(Site.A, "store", "serve", keysOption(Site.A), "--store", source, "--listen", address)
+            line.startVenation(Site.A, "store", "serve", serverKeys, "--store", source, "--listen", address)
                     .awaitGreeting("until interrupted");
             line.startVenation(Site.B, "snapshot", "sync", keys, address, smallTarget, roots.getFirst())
                     .output();
