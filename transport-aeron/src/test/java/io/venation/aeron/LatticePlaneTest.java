@@ -18,6 +18,7 @@ import io.venation.hashing.R96Rule;
 import io.venation.metrics.Metric;
 import io.venation.metrics.Metrics;
 import io.venation.receipt.Suite;
+import io.venation.security.DatagramKeys;
 import io.venation.transfer.Turns;
 import io.venation.tuning.Profile;
 import java.io.IOException;
@@ -367,6 +368,25 @@ final class LatticePlaneTest {
         }
         try (LatticePlane plane = LatticePlane.launch(new PlaneContext().isOpen(true))) {
             assertFalse(plane.addSubscription(channels.getFirst(), 1).isClosed());
+        }
+    }
+
+    /** Such a driver would ignore the keys of a channel, and send everything in the clear. */
+    @Test
+    void shouldRefuseEncryptedChannelsOfAnExternalDriver() throws Exception {
+        final String directory = folder.resolve("driver").toString();
+        try (MediaDriver _ = MediaDriver.launch(new MediaDriver.Context()
+                        .aeronDirectoryName(directory)
+                        .threadingMode(ThreadingMode.SHARED)
+                        .dirDeleteOnShutdown(true));
+                LatticePlane plane = LatticePlane.connect(
+                        new PlaneContext().aeronDirectoryName(directory).termLength(TestStream.TERM_LENGTH))) {
+            final String channel = "aeron:udp?endpoint=127.0.0.1:" + FreePort.find();
+            final String sent = ChannelKeys.sendTo(channel, new DatagramKeys().add(true));
+            assertThrows(IllegalStateException.class, () -> plane.addSubscription(ChannelKeys.receive(channel), 1));
+            assertThrows(IllegalStateException.class, () -> plane.addPublication(sent, 1));
+            assertThrows(
+                    IllegalArgumentException.class, () -> plane.addPublication("aeron:udp?endpoint=192.0.2.1:4000", 1));
         }
     }
 

@@ -12,6 +12,7 @@ import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -169,13 +170,15 @@ final class KeyedTransferTest {
     @Test
     void shouldShowNothingToTheLine() throws Exception {
         final AtomicLong byteCount = new AtomicLong();
+        final String hash = CommandRun.of("hash", file.toString()).out().substring(0, 64);
+        final String digest = new String(HexFormat.of().parseHex(hash), StandardCharsets.ISO_8859_1);
         final StringBuilder readable = new StringBuilder();
         try (RelayedLine line = new RelayedLine(PORT);
                 Relay _ = new Relay(line.port(), PORT)) {
             line.relay((datagram, isToServer) -> {
                 byteCount.addAndGet(datagram.length);
                 final String text = new String(datagram, StandardCharsets.ISO_8859_1);
-                if (text.contains(TEXT) || text.contains(file.getFileName().toString())) {
+                if (text.contains(TEXT) || text.contains(file.getFileName().toString()) || text.contains(digest)) {
                     readable.append(text);
                 }
                 line.send(datagram, isToServer);

@@ -9,6 +9,7 @@ import io.venation.aeron.FreePort;
 import io.venation.transfer.TestTree;
 import io.venation.transfer.TreeComparison;
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -166,6 +167,10 @@ final class StoreServeProcessTest {
                         List.of(), Map.of(), "store", "serve", "--store", store.toString(), "--listen", other)) {
             again.waitFor(() -> again.err().contains("serving"));
             final Path target = folder.resolve("target");
+            try (DatagramSocket _ = new DatagramSocket(Integer.parseInt(receivePort))) {
+                final CommandRun refused = sync(target, root, "--receive-port", receivePort);
+                assertTrue(refused.err().contains("--receive-port=" + receivePort + ": "), refused::toString);
+            }
             final CommandRun synced = sync(target, root, "--from", other, "--receive-port", receivePort);
             assertEquals(0, synced.exitCode(), synced::toString);
             assertTrue(serve.process().isAlive());

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.FreePort;
 import io.venation.security.RecordedConnection.Ready;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -18,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,11 +34,17 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.agrona.CloseHelper;
+import org.bouncycastle.crypto.digests.SHA256Digest;
+import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
+import org.bouncycastle.crypto.params.HKDFParameters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -154,6 +162,49 @@ class SecureConnectionTest {
         open.removeLast().close();
         assertEquals("null", server.awaitEnd());
         assertEquals("null", client.awaitEnd());
+    }
+
+    /** A client that follows WIRE.md, and offers its last TLS session again after the listener has removed its key. */
+    @Test
+    void shouldDeriveTheDocumentedKeysAndResumeNoSession() throws Exception {
+        final SSLContext context = SSLContext.getInstance("TLSv1.3");
+        context.init(
+                new KeyManager[] {new OwnCertificate(keysA.key())},
+                new TrustManager[] {new PeerCheck(keysA.trusted(), null, false)},
+                null);
+        try (SSLSocket socket = greet(context)) {
+            assertEquals(0x18, socket.getInputStream().read(), "length of the listener's key numbers");
+            final byte[] ids = ByteBuffer.allocate(65)
+                    .put((byte) 1)
+                    .put(keysA.key().id().bytes())
+                    .put(keysB.key().id().bytes())
+                    .array();
+            final byte[] secret = ((ExtendedSSLSession) socket.getSession())
+                    .exportKeyingMaterialData("EXPORTER-venation-datagrams", ids, 32);
+            final HKDFBytesGenerator hkdf = new HKDFBytesGenerator(new SHA256Digest());
+            hkdf.init(HKDFParameters.skipExtractParameters(secret, new byte[] {1, 0, 0, 0, 9}));
+            final byte[] key = new byte[32];
+            hkdf.generateBytes(key, 0, key.length);
+            assertArrayEquals(key, accepted().awaitReady().keys().key(true, 9));
+        }
+        keysB.changeTrusted(nodes -> nodes.without("site-a"));
+        skipFiveSeconds();
+        assertThrows(IOException.class, () -> {
+            try (SSLSocket socket = greet(context)) {
+                new DataInputStream(socket.getInputStream()).readByte();
+            }
+        });
+        assertTrue(accepted.isEmpty());
+    }
+
+    private SSLSocket greet(final SSLContext context) throws IOException {
+        final SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(HOST, listener.port());
+        final SSLParameters parameters = socket.getSSLParameters();
+        parameters.setApplicationProtocols(new String[] {"venation/1"});
+        socket.setSSLParameters(parameters);
+        socket.getOutputStream()
+                .write(HexFormat.of().parseHex("1800" + "1000010014000100" + "0700000000000000" + "0100000002000000"));
+        return socket;
     }
 
     @Test

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Passes the bytes of attackers to all decoders that read them. Each build replays the inputs in {@code src/test/corpus}.
+ * Passes the bytes of attackers to the decoders of datagrams, connections and sessions. Each build replays the inputs in {@code src/test/corpus}.
  * With {@code -Plong}, Jazzer searches for inputs that reach other code, and stores those that fail there.
  *
  * <p>{@link #main} adds recorded conversations to the corpus, for example after a change of a schema.

@@ -3,6 +3,10 @@ package io.venation.session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.aeron.ChannelUri;
+import io.aeron.CommonContext;
+import java.io.IOException;
+import org.agrona.SystemUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +17,9 @@ final class SessionEndpointTest {
     }
 
     @Test
-    void shouldReadTheTermLengthOfLines() {
+    void shouldReadTheTermLengthOfLines() throws IOException {
+        final ChannelUri line = ChannelUri.parse(SessionEndpoint.framesTo("10.0.0.1:1", 1, 1_440));
+        assertEquals(32 << 20, SystemUtil.parseSize("term", line.get(CommonContext.TERM_LENGTH_PARAM_NAME)));
         assertEquals(32 << 20, SessionEndpoint.lineTermLength());
         System.setProperty(SessionEndpoint.TERM_LENGTH_PROPERTY, "1024m");
         assertEquals(1 << 30, SessionEndpoint.lineTermLength());

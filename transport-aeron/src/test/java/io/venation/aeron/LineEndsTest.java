@@ -15,11 +15,14 @@ import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterAll;
@@ -27,9 +30,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests how each end of a line counts the bytes that {@link ZeroTail} omits. The test plays the other end. */
+/** Tests the window, the repairs and the omitted zeros at each end of a line. The test plays the other end. */
 @Timeout(30)
-final class OmittedBytesTest {
+final class LineEndsTest {
     private static final int HEADER_LENGTH = DataHeaderFlyweight.HEADER_LENGTH;
     /** Bytes of a datagram in its term, and on the line. */
     private static final int FULL_LENGTH = 1_024;
@@ -100,6 +103,73 @@ final class OmittedBytesTest {
         }
     }
 
+    /** The socket buffer has less than this window, and Aeron itself would request only the first gap. */
+    @Test
+    void shouldOpenHalfATermAndRequestAllGaps() throws Exception {
+        final InetSocketAddress target = new InetSocketAddress("127.0.0.1", FreePort.find());
+        try (Subscription subscription =
+                        driver.aeron().addSubscription("aeron:udp?endpoint=127.0.0.1:" + target.getPort(), 3);
+                HostileSender sender = new HostileSender("127.0.0.1", target, 3)) {
+            sender.termLength = 32 << 20;
+            sender.setup();
+            final StatusMessageFlyweight status =
+                    new StatusMessageFlyweight(sender.receive(HeaderFlyweight.HDR_TYPE_SM));
+            assertEquals(16 << 20, status.receiverWindowLength());
+            Turns.until(subscription::isConnected);
+            final Set<Integer> gaps = new HashSet<>();
+            for (int i = 0; i < 20; i++) {
+                gaps.add(2 * i * FULL_LENGTH);
+                sendTrimmed(sender, (2 * i + 1) * FULL_LENGTH);
+            }
+            final Set<Integer> requested = new HashSet<>();
+            while (requested.size() < gaps.size()) {
+                requested.add(new NakFlyweight(sender.receive(HeaderFlyweight.HDR_TYPE_NAK)).termOffset());
+            }
+            assertEquals(gaps, requested);
+        }
+    }
+
+    /** New data waits when the request and the room for it arrive. The repairs exceed a burst, so they need several turns. */
+    @Test
+    void shouldSendRepairsBeforeNewData() throws Exception {
+        try (DatagramChannel receiver = DatagramChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
+                Publication publication = publication(receiver, 4)) {
+            receiver.setOption(StandardSocketOptions.SO_RCVBUF, 1 << 20);
+            final SocketAddress sender = receiver.receive(ByteBuffer.allocate(FULL_LENGTH));
+            final int sentLength = 80 * FULL_LENGTH;
+            receiver.send(report(publication, 0, sentLength), sender);
+            final UnsafeBuffer payload = payload();
+            Turns.until(() -> publication.offer(payload) > sentLength + 4 * FULL_LENGTH);
+            while (nextHeartbeat(receiver, publication) < sentLength) {
+                // until the window is full
+            }
+
+            final ByteBuffer bytes = ByteBuffer.allocateDirect(NakFlyweight.HEADER_LENGTH);
+            final NakFlyweight request = new NakFlyweight(bytes);
+            request.version(HeaderFlyweight.CURRENT_VERSION)
+                    .headerType(HeaderFlyweight.HDR_TYPE_NAK)
+                    .frameLength(NakFlyweight.HEADER_LENGTH);
+            request.sessionId(publication.sessionId())
+                    .streamId(publication.streamId())
+                    .termId(publication.initialTermId())
+                    .termOffset(0)
+                    .length(sentLength);
+            receiver.send(bytes, sender);
+            receiver.send(report(publication, 0, TERM_LENGTH / 2), sender);
+            for (int offset = 0; offset <= sentLength; offset += FULL_LENGTH) {
+                assertEquals(offset, next(receiver, false).termOffset());
+            }
+        }
+    }
+
+    private static Publication publication(final DatagramChannel receiver, final int streamId) {
+        return driver.aeron()
+                .addExclusivePublication(
+                        "aeron:udp?term-length=" + TERM_LENGTH + "|mtu=" + FULL_LENGTH + "|endpoint=127.0.0.1:"
+                                + receiver.socket().getLocalPort(),
+                        streamId);
+    }
+
     private static void sendTrimmed(final HostileSender sender, final int termOffset) throws IOException {
         sender.header(0, HeaderFlyweight.HDR_TYPE_DATA, FULL_LENGTH, termOffset);
         sender.datagram.putBytes(HEADER_LENGTH, payload().byteArray());
@@ -113,15 +183,11 @@ final class OmittedBytesTest {
         rate.onRoundTrip(ROUND_TRIP_NS, 0);
         final long spanLength = rate.windowLength() * FULL_LENGTH / TRIMMED_LENGTH;
         try (DatagramChannel receiver = DatagramChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
-                Publication publication = driver.aeron()
-                        .addExclusivePublication(
-                                "aeron:udp?term-length=" + TERM_LENGTH + "|mtu=" + FULL_LENGTH + "|endpoint=127.0.0.1:"
-                                        + receiver.socket().getLocalPort(),
-                                2)) {
+                Publication publication = publication(receiver, 2)) {
             final SocketAddress sender = receiver.receive(ByteBuffer.allocate(FULL_LENGTH));
             long arrivedPosition = 0;
             while (arrivedPosition < TERM_LENGTH) {
-                receiver.send(report(publication, arrivedPosition), sender);
+                receiver.send(report(publication, arrivedPosition, TERM_LENGTH / 2), sender);
                 final long windowEnd = arrivedPosition + spanLength;
                 final UnsafeBuffer payload = payload();
                 Turns.until(() -> publication.offer(payload) > windowEnd + 2 * TOLERANCE);
@@ -136,7 +202,7 @@ final class OmittedBytesTest {
     }
 
     /** Returns a report without a rate, so that the window keeps its length. */
-    private static ByteBuffer report(final Publication publication, final long position) {
+    private static ByteBuffer report(final Publication publication, final long position, final int windowLength) {
         final int termId = publication.initialTermId() + (int) (position / TERM_LENGTH);
         final int termOffset = (int) (position % TERM_LENGTH);
         final ByteBuffer bytes = ByteBuffer.allocateDirect(LineReport.END);
@@ -148,7 +214,7 @@ final class OmittedBytesTest {
                 .streamId(publication.streamId())
                 .consumptionTermId(termId)
                 .consumptionTermOffset(termOffset)
-                .receiverWindowLength(TERM_LENGTH / 2);
+                .receiverWindowLength(windowLength);
         LineReport.write(status, 0, 0, ROUND_TRIP_NS, termId, termOffset);
         return bytes;
     }
@@ -156,12 +222,19 @@ final class OmittedBytesTest {
     /** Waits until the sender has stopped, and returns its position. */
     private static long nextHeartbeat(final DatagramChannel receiver, final Publication publication)
             throws IOException {
+        final DataHeaderFlyweight header = next(receiver, true);
+        return LogBufferDescriptor.computePosition(
+                header.termId(), header.termOffset(), publication.positionBitsToShift(), publication.initialTermId());
+    }
+
+    /** Waits for the next heartbeat, or for the next datagram with data. */
+    private static DataHeaderFlyweight next(final DatagramChannel receiver, final boolean isHeartbeat)
+            throws IOException {
         final ByteBuffer bytes = ByteBuffer.allocate(FULL_LENGTH);
         final DataHeaderFlyweight header = new DataHeaderFlyweight(bytes);
         do {
             receiver.receive(bytes.clear());
-        } while (header.headerType() != HeaderFlyweight.HDR_TYPE_DATA || header.frameLength() != 0);
-        return LogBufferDescriptor.computePosition(
-                header.termId(), header.termOffset(), publication.positionBitsToShift(), publication.initialTermId());
+        } while (header.headerType() != HeaderFlyweight.HDR_TYPE_DATA || (header.frameLength() == 0) != isHeartbeat);
+        return header;
     }
 }
