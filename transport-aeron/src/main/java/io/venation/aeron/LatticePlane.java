@@ -85,7 +85,8 @@ public final class LatticePlane implements AutoCloseable {
     }
 
     /**
-     * Connects to a media driver that runs elsewhere on this machine.
+     * Connects to a media driver that runs elsewhere on this machine. Such a driver, in Java or in C, neither paces nor repairs long
+     * lines, and cannot encrypt.
      *
      * @param context settings, which this method checks and completes.
      * @return the plane.
