@@ -521,13 +521,13 @@ public final class JournalControl implements AutoCloseable {
      * Keeps each segment until it is durable at a number of other sites, whatever the {@link Retention} of any process is. A
      * new site begins at the first kept frame, so {@link #replicated} would otherwise include frames that exist nowhere.
      *
-     * @param count of sites, 0..{@value #PEER_LIMIT}. It applies until the next call.
+     * @param count of sites, 0..{@value #PEER_LIMIT}. It applies until the next call. A copy ignores it.
      */
     public void requireSites(final int count) {
         set(REQUIRED_OFFSET, count);
     }
 
-    /** Returns the end of the frames that may be deleted, see {@link #requireSites}. A copy has no writer that waits. */
+    /** Returns the end of the frames that may be deleted, see {@link #requireSites}. In a copy, all may be deleted. */
     long deletable() {
         final int count = Math.clamp(get(REQUIRED_OFFSET), 0, PEER_LIMIT);
         return count == 0 || isCopy() ? Long.MAX_VALUE : replicated(count);

@@ -82,7 +82,7 @@ public final class LibCrypto {
                 }
                 return bind(arena.allocateFrom(ValueLayout.JAVA_LONG, addresses).address());
             } catch (final IllegalArgumentException | NoSuchElementException _) {
-                // the system may have the next version
+                // try the next library
             }
         }
         return false;

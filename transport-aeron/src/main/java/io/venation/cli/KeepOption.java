@@ -15,7 +15,7 @@ final class KeepOption {
             paramLabel = "AGE|SIZE",
             converter = Converter.class,
             description = "Delete segments of the journal that are older than AGE (12h, 7d) or exceed SIZE (500m, 200g)"
-                    + " (default: keep all).")
+                    + " (default: keep all). Segments that wait for --acknowledge replicated=K stay.")
     private Retention retention = Retention.ALL;
 
     Retention retention() {

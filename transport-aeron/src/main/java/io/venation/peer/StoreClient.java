@@ -152,8 +152,8 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
     /**
      * {@inheritDoc}
      *
-     * <p>Valid until the next call. Each call takes a round trip; use {@link #fetch} for several frames. If the next call fetches only
-     * this frame, it needs no round trip.
+     * <p>Valid until the next call. Each call takes a round trip; use {@link #fetch} for several frames. A {@link #fetch} of only
+     * this frame directly afterwards takes none.
      */
     @Override
     public long get(final long digest) {

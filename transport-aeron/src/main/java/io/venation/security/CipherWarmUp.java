@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Prepares AES-GCM while a process connects. Without OpenSSL, the JVM must compile it, and uses the processor's instructions for AES only in optimized
- * code. Until then, a datagram takes about a millisecond, and a line would carry 10 Mbit/s for its first second.
+ * Opens OpenSSL while a process connects. Without OpenSSL, it makes the JVM compile AES-GCM, because only optimized code uses the
+ * processor's instructions for AES. Before that compilation, a datagram takes about a millisecond, and a line carries 10 Mbit/s.
  */
 public final class CipherWarmUp {
     private static final int COUNT = 4_000;
