@@ -157,7 +157,7 @@ final class NativeLibraryTest {
     }
 
     @Test
-    void shouldDeclareNativeMethodsInOneClassOnly() throws Exception {
+    void shouldDeclareNativeMethodsInTwoClassesOnly() throws Exception {
         final List<String> declaring = new ArrayList<>();
         final Path classes = Path.of(NativeHash.class
                 .getProtectionDomain()
@@ -179,7 +179,8 @@ final class NativeLibraryTest {
                 }
             }
         }
-        assertEquals(List.of(NativeHash.class.getName()), declaring);
+        declaring.sort(null);
+        assertEquals(List.of(LibCrypto.class.getName(), NativeHash.class.getName()), declaring);
     }
 
     /** Runs {@link LoadProbe} in a new JVM and returns the line that it prints. */
