@@ -64,7 +64,10 @@ final class HeadExchange {
                         - control.header().segmentFrames());
     }
 
-    /** Returns false for a statement if the last one is not stored yet. So the other end cannot fill the worker's queue. */
+    /**
+     * Returns whether the session may read a message. A statement waits until the last one is stored, so the other end cannot fill
+     * the worker's queue. Also reports if the last one could not be stored.
+     */
     boolean isReadyFor(final int templateId) {
         if (keeping != null && keeping.isDone()) {
             final Future<?> done = keeping;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.FreePort;
 import io.venation.aeron.RelayedLine;
+import io.venation.frame.LatticeFrame;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.security.Relay;
 import java.io.RandomAccessFile;
@@ -170,7 +171,8 @@ final class KeyedTransferTest {
     @Test
     void shouldShowNothingToTheLine() throws Exception {
         final AtomicLong byteCount = new AtomicLong();
-        final String hash = CommandRun.of("hash", file.toString()).out().substring(0, 64);
+        final Path frame = Files.writeString(folder.resolve("frame"), CONTENT.substring(0, LatticeFrame.LENGTH));
+        final String hash = CommandRun.of("hash", frame.toString()).out().substring(0, 64); // in the first receipt
         final String digest = new String(HexFormat.of().parseHex(hash), StandardCharsets.ISO_8859_1);
         final StringBuilder readable = new StringBuilder();
         try (RelayedLine line = new RelayedLine(PORT);
