@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.lang.reflect.Modifier;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -154,6 +156,23 @@ final class NativeLibraryTest {
                 cause.endsWith("linux-none/libvenation.so. Rebuild it on this machine with a C compiler:"
                         + " mvn package -Dnative=required"),
                 cause);
+    }
+
+    /** A library from a new system must load on an old one. The JDK itself needs glibc 2.17. */
+    @Test
+    void shouldRequireNoNewerGlibcThanTheJdk() throws IOException {
+        Kernels.required();
+        try (var files = Files.find(Path.of("target/classes"), 9, (path, _) -> path.endsWith("libvenation.so"))) {
+            final List<Path> libraries = files.toList();
+            assertFalse(libraries.isEmpty());
+            for (final Path library : libraries) {
+                Pattern.compile("GLIBC_2\\.(\\d+)")
+                        .matcher(Files.readString(library, StandardCharsets.ISO_8859_1))
+                        .results()
+                        .forEach(version ->
+                                assertTrue(Integer.parseInt(version.group(1)) <= 17, library + ": " + version.group()));
+            }
+        }
     }
 
     @Test

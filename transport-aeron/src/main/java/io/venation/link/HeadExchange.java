@@ -2,16 +2,12 @@ package io.venation.link;
 
 import io.venation.codec.link.SignedHeadDecoder;
 import io.venation.codec.link.SignedHeadEncoder;
-import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.journal.JournalControl;
 import io.venation.security.KeyDirectory;
-import io.venation.security.TrustedNode;
 import io.venation.session.Session;
-import io.venation.session.SessionException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.Future;
 import org.agrona.DirectBuffer;
 
 /**
@@ -38,9 +34,6 @@ final class HeadExchange {
 
     /** Value of {@link HeadSigner#signedCount} when all statements were sent. */
     private int seenCount = -1;
-    /** Checks and stores the last statement of the other end; or null. */
-    private Future<?> keeping;
-
     /**
      * Creates an exchange that starts before the position of the other end, because the last statements may have been lost.
      *
@@ -64,21 +57,9 @@ final class HeadExchange {
                         - control.header().segmentFrames());
     }
 
-    /**
-     * Returns whether the session may read a message. A statement waits until the last one is stored, so the other end cannot fill
-     * the worker's queue. Also reports if the last one could not be stored.
-     */
+    /** Returns whether the session may read a message. A statement waits until the last one of the node is stored. */
     boolean isReadyFor(final int templateId) {
-        if (keeping != null && keeping.isDone()) {
-            final Future<?> done = keeping;
-            keeping = null;
-            try {
-                HeadSigner.requireSuccess(done);
-            } catch (final IOException e) { // for example a full disk: the frames are more important
-                signer.report(e);
-            }
-        }
-        return keeping == null || templateId != SignedHeadDecoder.TEMPLATE_ID;
+        return templateId != SignedHeadDecoder.TEMPLATE_ID || signer.isReadyFor(session.node());
     }
 
     /** Keeps a statement of the other end. Returns false if the message is another one. */
@@ -88,26 +69,7 @@ final class HeadExchange {
         }
         final byte[] bytes = new byte[SignedHead.LENGTH];
         buffer.getBytes(offset, bytes);
-        final SignedHead head = SignedHead.decode(bytes);
-        if (head == null
-                || !head.streamId().equals(control.header().streamId())
-                || head.firstSequence() % control.header().segmentFrames() != 0
-                || head.tree().size() > control.header().segmentFrames()
-                || head.firstSequence() > control.durable() - head.tree().size()) {
-            throw new SessionException(FailureCode.PROTOCOL_VIOLATION, "the signature does not fit the stream");
-        }
-        try {
-            final TrustedNode peer = keys.trusted().find(session.node());
-            final boolean isOwn =
-                    peer != null && peer.id().equals(head.node()); // false for a moment after a change of keys
-            if (isOwn && head.firstSequence() >= control.first()) {
-                final boolean isComplete =
-                        head.tree().size() == control.header().segmentFrames();
-                keeping = signer.submit(() -> SignedHeads.keep(directory, head, isComplete));
-            }
-        } catch (final IOException e) {
-            signer.report(e);
-        }
+        signer.keep(session.node(), bytes);
         return true;
     }
 

@@ -1,5 +1,6 @@
 package io.venation.link;
 
+import io.venation.codec.session.FailureCode;
 import io.venation.frame.OffHeap;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.JournalControl;
@@ -16,9 +17,14 @@ import io.venation.receipt.ReceiptIds;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeKey;
+import io.venation.security.TrustedNode;
 import io.venation.session.SessionContext;
+import io.venation.session.SessionException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -33,7 +39,7 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * Signs which frames this journal has on disk: at the end of each segment, and every second while frames arrive. It
- * compares the receipts with the head of the chain first, so it signs no damaged ones.
+ * compares the receipts with the head of the chain first, so it signs no damaged ones. It also stores what other nodes have signed.
  *
  * <p>One thread: that of the {@link LinkSource} or {@link LinkSink}. A worker computes and writes the signatures, because the frames
  * would otherwise wait for up to 10 ms in each second.
@@ -87,6 +93,9 @@ final class HeadSigner implements AutoCloseable {
     /** Signs the {@link #tree} at the {@link #goal}; null while the tree grows. */
     private Future<?> signature;
 
+    /** For each node by its name, the task that checks and stores its last statement. */
+    private final Map<String, Future<?>> keeping = new HashMap<>();
+
     private long checkedNs;
     private long restUntilNs;
     private int signedCount;
@@ -94,7 +103,7 @@ final class HeadSigner implements AutoCloseable {
 
     /** Work for the worker. */
     @FunctionalInterface
-    interface Task {
+    private interface Task {
         void run() throws IOException;
     }
 
@@ -145,6 +154,7 @@ final class HeadSigner implements AutoCloseable {
 
     /** Runs one turn. An error of the disk stops neither the stream nor the signatures of other segments. */
     int doWork() {
+        reportKept();
         final long nowNs = clock.nanoTime();
         if (nowNs - restUntilNs < 0
                 || goal == null && nowNs - checkedNs < INTERVAL_NS
@@ -169,6 +179,59 @@ final class HeadSigner implements AutoCloseable {
             restUntilNs = endNs + REST * (endNs - nowNs);
         }
         return 1;
+    }
+
+    /** Returns whether {@link #keep} accepts a statement of a node. One at a time, so that no node can fill the worker's queue. */
+    boolean isReadyFor(final String node) {
+        return !keeping.containsKey(node);
+    }
+
+    /**
+     * Lets the worker check and store a statement of a trusted node. The signer must be {@linkplain #isReadyFor ready} for it.
+     *
+     * @param node  name of the node that has sent the statement.
+     * @param bytes {@link SignedHead#LENGTH} bytes from that node.
+     * @throws SessionException if they are no statement about durable frames of this journal.
+     */
+    void keep(final String node, final byte[] bytes) {
+        final SignedHead head = SignedHead.decode(bytes);
+        final SegmentHeader header = control.header();
+        if (head == null
+                || !head.streamId().equals(header.streamId())
+                || head.firstSequence() % header.segmentFrames() != 0
+                || head.tree().size() > header.segmentFrames()
+                || head.firstSequence() > control.durable() - head.tree().size()) {
+            throw new SessionException(FailureCode.PROTOCOL_VIOLATION, "the signature does not fit the stream");
+        }
+        try {
+            final TrustedNode peer = keys.trusted().find(node);
+            final boolean isOwn =
+                    peer != null && peer.id().equals(head.node()); // false for a moment after a change of keys
+            if (isOwn && head.firstSequence() >= control.first()) {
+                final boolean isComplete = head.tree().size() == header.segmentFrames();
+                keeping.put(node, submit(() -> SignedHeads.keep(directory, head, isComplete)));
+            }
+        } catch (final IOException e) {
+            report(e);
+        }
+    }
+
+    /** Removes the tasks of {@link #keep} that are done, and reports their errors. */
+    private void reportKept() {
+        if (keeping.isEmpty()) {
+            return; // an iterator would allocate in each turn
+        }
+        for (final Iterator<Future<?>> tasks = keeping.values().iterator(); tasks.hasNext(); ) {
+            final Future<?> task = tasks.next();
+            if (task.isDone()) {
+                tasks.remove();
+                try {
+                    requireSuccess(task);
+                } catch (final IOException e) { // for example a full disk: the frames are more important
+                    report(e);
+                }
+            }
+        }
     }
 
     /** Reports that a signature was not read or written. Reports the same error once. */
@@ -334,7 +397,7 @@ final class HeadSigner implements AutoCloseable {
     }
 
     /** Runs a task on the worker. When it is done, call {@link #requireSuccess}. */
-    Future<?> submit(final Task task) {
+    private Future<?> submit(final Task task) {
         final FutureTask<Void> future = new FutureTask<>(() -> {
             task.run();
             return null;
@@ -344,7 +407,7 @@ final class HeadSigner implements AutoCloseable {
     }
 
     /** Throws the exception of a task that is done, if it has failed. */
-    static void requireSuccess(final Future<?> task) throws IOException {
+    private static void requireSuccess(final Future<?> task) throws IOException {
         if (task.state() == Future.State.FAILED) {
             if (task.exceptionNow() instanceof final IOException e) {
                 throw e;
@@ -384,5 +447,6 @@ final class HeadSigner implements AutoCloseable {
             own.close();
         }
         reader.close();
+        reportKept();
     }
 }

@@ -104,6 +104,30 @@ final class KeyedTransferTest {
     }
 
     @Test
+    void shouldRequireThePermissionToWriteToAStore() throws Exception {
+        final TestNode keeper = node("keeper");
+        final TestNode writer = node("writer");
+        final String address = FreePort.findAddress();
+        final Path store = folder.resolve("store");
+        keeper.trust("reader", sender, "--allow", "store-read,send:" + folder.toRealPath());
+        keeper.trust("writer", writer, "--allow", "store-write");
+        sender.trust("keeper", keeper);
+        writer.trust("keeper", keeper);
+        try (Forked stored = keeper.start("receive", "--listen", address, "--store", store.toString())) {
+            stored.waitFor(() -> stored.err().contains("until interrupted"));
+
+            assertRefused(send(sender, address), "not allowed");
+            stored.waitFor(() -> stored.err().contains(",store-write"));
+            assertEquals(0, StoreFrames.count(store));
+
+            final CommandRun sent = send(writer, address);
+            assertEquals(0, sent.exitCode(), sent::toString);
+            stored.interrupt();
+        }
+        assertTrue(StoreFrames.count(store) > 0);
+    }
+
+    @Test
     void shouldNotAcceptOneTrustedNodeForAnother() throws Exception {
         final TestNode client = node("client");
         client.trust("site-b", receiver);

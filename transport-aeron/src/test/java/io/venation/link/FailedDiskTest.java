@@ -6,9 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.venation.aeron.EmbeddedDriver;
+import io.venation.aeron.FreePort;
 import io.venation.hashing.Kernels;
+import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
 import io.venation.seal.ResultCode;
+import io.venation.session.SessionContext;
+import io.venation.session.SessionEndpoint;
+import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,6 +62,51 @@ final class FailedDiskTest {
             }
             assertEquals(LongStream.range(0, FRAME_COUNT).boxed().toList(), read(directory));
         }
+    }
+
+    @Test
+    void shouldConfirmNothingMoreAtAFailedSinkAndContinueAfterTheRepair() throws Exception {
+        final Path origin = folder.resolve("origin");
+        final int port = FreePort.find();
+        final List<String> log = new ArrayList<>();
+        try (FailingDisk disk = FailingDisk.create(folder)) {
+            assumeTrue(disk != null, "skipped: this user cannot mount a loop device");
+            final Path copy = disk.root().resolve("journal");
+            final LinkSink.Options options = new LinkSink.Options(copy, "copy", false, false, Retention.ALL, log::add);
+            final LinkSink.Source address = () -> SessionEndpoint.to("127.0.0.1", port, 0);
+            try (EmbeddedDriver driver = EmbeddedDriver.launch();
+                    LinkWriter writer = open(origin);
+                    LinkSource source = new LinkSource(
+                            context(driver),
+                            SessionEndpoint.at("127.0.0.1", port),
+                            new LinkSource.Options(origin, Retention.ALL, 0, _ -> null, _ -> {}))) {
+                final PeerStatus status = source.control().peer("copy");
+                try (LinkSink sink = new LinkSink(context(driver), address, options)) {
+                    write(writer, 0, DURABLE_COUNT);
+                    writer.commit().doWork();
+                    Turns.until(() -> status.durable() == DURABLE_COUNT, source, sink);
+
+                    disk.fail();
+                    write(writer, DURABLE_COUNT, FRAME_COUNT);
+                    writer.commit().doWork();
+                    Turns.until(() -> log.getLast().endsWith("; connecting again"), source, sink);
+                    assertTrue(log.getLast().startsWith(copy + ": "), log::toString);
+                    disk.notice();
+                    Turns.until(() -> !status.isStreaming(), source, sink);
+                    assertEquals(DURABLE_COUNT, status.durable());
+                }
+
+                disk.repair();
+                try (LinkSink sink = new LinkSink(context(driver), address, options)) {
+                    Turns.until(() -> status.durable() == FRAME_COUNT, source, sink);
+                }
+            }
+            assertEquals(LongStream.range(0, FRAME_COUNT).boxed().toList(), read(copy));
+        }
+    }
+
+    private static SessionContext context(final EmbeddedDriver driver) {
+        return SessionContext.of(driver.aeron(), Kernels.select());
     }
 
     private static LinkWriter open(final Path directory) throws IOException {

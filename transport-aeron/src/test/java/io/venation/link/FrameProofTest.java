@@ -18,6 +18,7 @@ import io.venation.journal.SegmentHeader;
 import io.venation.receipt.Suite;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
+import io.venation.security.TrustedNode;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -36,6 +37,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two nodes sign the frames of one journal, as if each had a copy on its own disk. */
 final class FrameProofTest {
@@ -192,6 +195,54 @@ final class FrameProofTest {
             signNext(signer, 2);
             assertEquals(List.of(1, 1, 2), List.of(tasks.size(), signer.signedCount(), signedFrames(journal, 0)));
         }
+    }
+
+    /** Returns the statement of the sink about the first segment, and removes it from the journal. The source trusts the sink. */
+    private byte[] statementOfSink() throws IOException {
+        final TrustedNode node = new TrustedNode("sink", sink.key().id(), List.of(), "");
+        source.changeTrusted(nodes -> nodes.with(node));
+        write(journal, 2);
+        sign(journal, sink);
+        final byte[] statement = SignedHeads.read(journal, 0).getFirst().bytes();
+        Files.delete(SegmentFiles.headsPath(journal, 0));
+        return statement;
+    }
+
+    /** The limit applies to the node, so more sessions do not get around it. */
+    @Test
+    void shouldAcceptOneStatementOfANodeAtATime() throws IOException {
+        final byte[] statement = statementOfSink();
+        final List<Runnable> tasks = new ArrayList<>();
+        try (JournalControl control = JournalControl.open(journal);
+                HeadSigner signer = new HeadSigner(source, kernels, clock, journal, control, log::add, tasks::add)) {
+            signer.keep("sink", statement);
+            signer.doWork();
+            assertFalse(signer.isReadyFor("sink"));
+            assertTrue(signer.isReadyFor("another sink"));
+
+            tasks.getFirst().run();
+            signer.doWork();
+            assertTrue(signer.isReadyFor("sink"));
+        }
+        assertEquals(List.of(sink.key().id()), nodes(prove(1)));
+    }
+
+    /** No message follows the statement. The signer either continues or ends. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldReportALastStatementThatCannotBeStored(final boolean continues) throws IOException {
+        final byte[] statement = statementOfSink();
+        Files.createDirectory(SegmentFiles.headsPath(journal, 0));
+        try (JournalControl control = JournalControl.open(journal);
+                HeadSigner signer = new HeadSigner(source, kernels, clock, journal, control, log::add, Runnable::run)) {
+            signer.keep("sink", statement);
+            if (continues) {
+                signer.doWork();
+                assertEquals(1, log.size());
+            }
+        }
+        assertEquals(1, log.size());
+        assertTrue(log.getFirst().endsWith("Is a directory"), log::toString);
     }
 
     @Test

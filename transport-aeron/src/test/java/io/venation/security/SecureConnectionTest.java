@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.ExtendedSSLSession;
@@ -395,6 +396,39 @@ class SecureConnectionTest {
         skip(TimeUnit.SECONDS, 59); // a client may be away for a minute
         assertSameKeys(client.awaitReady(), server.awaitReady());
         assertTrue(accepted.isEmpty());
+    }
+
+    /**
+     * Only the client's timer sees the time pass. The other threads of the client are a day ahead from the start, so the timer does
+     * not take the day for silence.
+     */
+    @Test
+    void shouldReplaceTheKeysAfterADay() throws Exception {
+        final long dayNs = TimeUnit.DAYS.toNanos(1);
+        final AtomicLong timerNs = new AtomicLong();
+        final Semaphore turns = new Semaphore(0);
+        final RecordedConnection client = new RecordedConnection();
+        open.add(SecureClient.open(HOST, listener.port(), null, keysA, client, () -> {
+            if (!Thread.currentThread().getName().equals("tls-timer")) {
+                return dayNs;
+            }
+            final long nowNs = timerNs.get();
+            turns.release();
+            return nowNs;
+        }));
+        final Ready old = client.awaitReady();
+        final RecordedConnection server = accepted();
+        server.awaitReady();
+        for (final long nextNs : new long[] {dayNs - 1, dayNs}) {
+            turns.drainPermits();
+            turns.acquire(3); // the first turn can have read the last time, and the third one follows a complete turn
+            assertFalse(client.hasEvent());
+            timerNs.set(nextNs);
+        }
+
+        final Ready renewed = client.awaitReady();
+        assertSameKeys(renewed, server.awaitReady());
+        assertFalse(Arrays.equals(old.keys().key(true, 1), renewed.keys().key(true, 1)));
     }
 
     @Test

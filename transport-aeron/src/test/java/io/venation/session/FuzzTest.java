@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.cli.Forked;
+import io.venation.link.HostileSigner;
 import io.venation.security.HostileInput;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,13 +12,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Passes the bytes of attackers to the decoders of datagrams, connections and sessions. Each build replays the inputs in {@code src/test/corpus}.
+ * Passes the bytes of attackers to the decoders of datagrams, connections, sessions and statements. Each build replays the inputs in {@code src/test/corpus}.
  * With {@code -Plong}, Jazzer searches for inputs that reach other code, and stores those that fail there.
  *
  * <p>{@link #main} adds recorded conversations to the corpus, for example after a change of a schema.
@@ -49,6 +51,24 @@ public final class FuzzTest {
             @Override
             Target open(final Path folder) throws IOException {
                 return new HostilePeer(folder);
+            }
+        },
+        /** Signed statements about a journal, from such a machine. */
+        STATEMENTS {
+            @Override
+            Target open(final Path folder) throws IOException {
+                final HostileSigner signer = new HostileSigner(folder);
+                return new Target() {
+                    @Override
+                    public void accept(final byte[] input) throws IOException {
+                        signer.send(input);
+                    }
+
+                    @Override
+                    public void close() {
+                        signer.close();
+                    }
+                };
             }
         };
 
@@ -82,6 +102,17 @@ public final class FuzzTest {
                     throw new AssertionError(input.toString(), e);
                 }
             }
+        }
+    }
+
+    /** If the journal refused the genuine input, the fuzzer would reach little code. */
+    @Test
+    void shouldReachTheProofsWithGenuineStatements() throws IOException {
+        try (HostileSigner signer = new HostileSigner(folder)) {
+            assertEquals(0, signer.send(new byte[0]));
+            assertEquals(
+                    7,
+                    signer.send(Files.readAllBytes(Decoder.STATEMENTS.corpus().resolve("genuine"))));
         }
     }
 
@@ -134,6 +165,9 @@ public final class FuzzTest {
     public static void main(final String[] arguments) throws IOException {
         Files.write(Decoder.DATAGRAMS.corpus().resolve("genuine"), new HostileInput().genuineDatagram());
         Files.write(Decoder.CONNECTIONS.corpus().resolve("genuine"), HostileInput.genuineConnection());
+        try (HostileSigner signer = new HostileSigner(Path.of(arguments[0], "signer"))) {
+            Files.write(Decoder.STATEMENTS.corpus().resolve("genuine"), signer.genuineStatements());
+        }
         try (HostilePeer peer = new HostilePeer(Path.of(arguments[0]))) {
             final HostilePeer.End[] ends = HostilePeer.End.values();
             for (int i = 0; i < ends.length; i += 2) {
