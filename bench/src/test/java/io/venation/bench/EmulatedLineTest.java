@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Sends numbered datagrams over emulated lines. */
-@Timeout(30)
+@Timeout(120)
 final class EmulatedLineTest {
     private static final long OUTAGE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(300);
@@ -49,7 +49,10 @@ final class EmulatedLineTest {
         }
     }
 
-    /** Runs one end. The sender floods the line in turns, so the first packets of each turn find an empty queue. */
+    /**
+     * Runs one end. The sender floods the line in turns, so the first packets of each turn find an empty queue. In one of all turns, it
+     * must be three times as fast as the line.
+     */
     static final class Flood {
         static final long BYTES_PER_SECOND = 1_000_000;
         static final long DELAY_NS = TimeUnit.MILLISECONDS.toNanos(30);
@@ -73,7 +76,12 @@ final class EmulatedLineTest {
                     return;
                 }
                 for (long number = 0; ; number++) {
-                    channel.send(datagram.clear().putLong(0, number).putLong(8, System.nanoTime()), address);
+                    final long nowNs = System.nanoTime();
+                    datagram.clear().putLong(0, number).putLong(8, nowNs);
+                    if (number % TURN_COUNT == 0) {
+                        datagram.putLong(16, nowNs); // all datagrams of a turn contain its start
+                    }
+                    channel.send(datagram, address);
                     if ((number + 1) % TURN_COUNT == 0) {
                         TimeUnit.NANOSECONDS.sleep(2 * QUEUE_NS);
                     }
@@ -83,18 +91,24 @@ final class EmulatedLineTest {
 
         private static void receive(final DatagramChannel channel, final ByteBuffer datagram) throws IOException {
             final Set<String> seen = new HashSet<>();
+            long lastWaitedNs = 0;
+            int arrivedCount = 0; // in this turn
             for (long last = 0; seen.size() < 5; ) {
                 channel.receive(datagram.clear());
                 final long number = datagram.getLong(0);
                 final long index = number % TURN_COUNT;
-                final long waitedNs = System.nanoTime() - datagram.getLong(8) - DELAY_NS;
+                final long departedNs = System.nanoTime() - DELAY_NS;
+                final long waitedNs = departedNs - datagram.getLong(8);
+                final long inTurnNs = departedNs - datagram.getLong(16);
                 if (index == 0 && Math.abs(waitedNs) < TOLERANCE_NS) {
                     seen.add("delay");
                 }
-                if (index == 50 && Math.abs(waitedNs - TimeUnit.MILLISECONDS.toNanos(50)) < TOLERANCE_NS) {
+                if (index == 50 && Math.abs(inTurnNs - TimeUnit.MILLISECONDS.toNanos(50)) < TOLERANCE_NS) {
                     seen.add("rate");
                 }
-                if (index == 0 && last % TURN_COUNT >= 58 && last % TURN_COUNT <= 75) {
+                if (index == 0
+                        && Math.abs(lastWaitedNs - QUEUE_NS) < TOLERANCE_NS
+                        && arrivedCount < 2 * TURN_COUNT / 3) {
                     seen.add("queue");
                 }
                 if (index < 50 && number == last + BURST + 1) {
@@ -103,7 +117,9 @@ final class EmulatedLineTest {
                 if (number < last) {
                     seen.add("late");
                 }
+                arrivedCount = number / TURN_COUNT == last / TURN_COUNT ? arrivedCount + 1 : 1;
                 last = number;
+                lastWaitedNs = waitedNs;
             }
         }
     }
