@@ -49,7 +49,8 @@
     <jcstress.version>0.16</jcstress.version>
     <test.processes>1</test.processes>
     <!-- Ten times the default thresholds: the optimizing compiler then takes only the hottest methods. With the default, it
-         took 30 % of the processor time of the tests that were profiled. -->
+         took 30 % of the processor time of the tests that were profiled. The modules that test the JNI entry points set
+         -Xcheck:jni instead. Here it would mostly check the file operations of the JDK. -->
     <test.options>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
       -XX:Tier4BackEdgeThreshold=400000</test.options>
     <junit.version>6.1.3</junit.version>
@@ -335,7 +336,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <argLine>@${venation.root}/.config/jvm.options ${test.options} -Xcheck:jni -ea</argLine>
+            <argLine>@${venation.root}/.config/jvm.options ${test.options} -ea</argLine>
             <forkCount>${test.processes}</forkCount>
             <!-- the same order on each machine; in bench, the longest class is then among the first -->
             <runOrder>alphabetical</runOrder>

@@ -13,7 +13,7 @@
 
   <properties>
     <!-- the tests of the Vector API need optimized code early -->
-    <test.options/>
+    <test.options>-Xcheck:jni</test.options>
   </properties>
 
   <dependencies>

@@ -14,6 +14,7 @@
   <properties>
     <module.name>io.venation.nativehash</module.name>
     <skipTests>false</skipTests>
+    <test.options>-Xcheck:jni</test.options>
   </properties>
 
   <build>

@@ -194,7 +194,7 @@ final class BenchCommandTest {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.add("@" + Path.of(System.getProperty("venation.root"), ".config", "jvm.options"));
         command.add("-XX:TieredStopAtLevel=1"); // no test checks the measured values
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.venation.cli.VenationMain"));
+        command.addAll(List.of("-cp", TestLauncher.classPath(), "io.venation.cli.VenationMain"));
         command.addAll(List.of(words));
         return new ProcessBuilder(command);
     }

@@ -1,11 +1,14 @@
 package io.venation.bench;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Writes a script that stands for {@code venation} in the commands of documents. It does not build the project. */
 final class TestLauncher {
@@ -20,6 +23,21 @@ final class TestLauncher {
     }
 
     private TestLauncher() {}
+
+    /**
+     * Returns the class path of this JVM, with BouncyCastle as the launcher has it. Each process would otherwise check the signature of
+     * the original jar.
+     */
+    static String classPath() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .map(entry -> {
+                    final String name = new File(entry).getName();
+                    return name.startsWith("bcprov-") && Files.exists(LIB.resolve(name))
+                            ? LIB.resolve(name).toString()
+                            : entry;
+                })
+                .collect(Collectors.joining(File.pathSeparator));
+    }
 
     /** Writes the script. Its commands use the directory of the script as the home of their user. */
     static void write(final Path script) throws IOException {

@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import org.agrona.IoUtil;
 
@@ -16,6 +18,10 @@ import org.agrona.IoUtil;
  * time to start. Each JVM with tests creates its own cache in {@code target} before it starts the first process, and deletes it at its end.
  */
 final class ClassArchive {
+    private static final Path ROOT = Path.of(System.getProperty("venation.root"));
+    private static final Path FLAGS = ROOT.resolve(".config/jvm.options");
+    private static final Pattern CONVERTED = Pattern.compile("/(picocli-\\d|bcprov-)[^/]*\\.jar$");
+
     /** Flags, class path and cache of the processes that this JVM starts. */
     static final List<String> OPTIONS = create();
 
@@ -35,8 +41,7 @@ final class ClassArchive {
         final List<String> options = new ArrayList<>();
         try {
             Files.writeString(content.resolve("file"), "content");
-            final String flags =
-                    Files.readString(Path.of(System.getProperty("venation.root"), ".config", "jvm.options"));
+            final String flags = Files.readString(FLAGS);
             // With an incubator module, the JVM uses only a part of the cache.
             options.add("@"
                     + Files.writeString(
@@ -63,8 +68,7 @@ final class ClassArchive {
     /** Returns the class path. The JVM archives only classes from jars, so each directory becomes a jar. */
     private static List<String> jars(final Path directory) {
         final List<String> jars = new ArrayList<>();
-        for (final String entry : System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))
-                .split(File.pathSeparator)) {
+        for (final String entry : converted(directory.resolve("lib"))) {
             if (entry.isEmpty() || !Files.isDirectory(Path.of(entry))) {
                 jars.add(entry);
                 continue;
@@ -79,6 +83,30 @@ final class ClassArchive {
             jars.add(jar);
         }
         return jars;
+    }
+
+    /**
+     * Returns the class path of this JVM, with picocli and BouncyCastle as the build converts them for the launcher. The cache takes no
+     * classes from the original jars.
+     */
+    private static List<String> converted(final Path lib) {
+        final List<String> entries =
+                List.of(System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))
+                        .split(File.pathSeparator));
+        final List<String> originals =
+                entries.stream().filter(CONVERTED.asPredicate()).toList();
+        run(Forked.java(
+                List.of("-XX:TieredStopAtLevel=1", "-cp", String.join(File.pathSeparator, originals)),
+                ROOT.resolve("transport-aeron/src/build/java/BuildProduct.java").toString(),
+                lib.toString(),
+                "no jar of this module",
+                FLAGS.toString(),
+                Instant.EPOCH.toString()));
+        return entries.stream()
+                .map(entry -> originals.contains(entry)
+                        ? lib.resolve(Path.of(entry).getFileName()).toString()
+                        : entry)
+                .toList();
     }
 
     private static void run(final List<String> command) {
