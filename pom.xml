@@ -49,8 +49,8 @@
     <jcstress.version>0.16</jcstress.version>
     <test.processes>1</test.processes>
     <!-- Ten times the default thresholds: the optimizing compiler then takes only the hottest methods. With the default, it
-         took 30 % of the processor time of the tests that were profiled. The modules that test the JNI entry points set
-         -Xcheck:jni instead. Here it would mostly check the file operations of the JDK. -->
+         took 30 % of the processor time of the tests that were profiled. The modules native and hashing replace these
+         options with -Xcheck:jni. Our C code calls no JNI function, so in other modules that flag would only slow the JDK down. -->
     <test.options>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
       -XX:Tier4BackEdgeThreshold=400000</test.options>
     <junit.version>6.1.3</junit.version>

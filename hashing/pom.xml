@@ -12,7 +12,7 @@
   <description>BLAKE3, SHA-3 and R96 over whole frames: scalar, Vector API and native</description>
 
   <properties>
-    <!-- the tests of the Vector API need optimized code early -->
+    <!-- with the default thresholds of the compiler, because the tests of the Vector API need optimized code early -->
     <test.options>-Xcheck:jni</test.options>
   </properties>
 

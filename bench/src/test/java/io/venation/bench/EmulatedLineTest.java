@@ -50,8 +50,8 @@ final class EmulatedLineTest {
     }
 
     /**
-     * Runs one end. The sender floods the line in turns, so the first packets of each turn find an empty queue. In one of all turns, it
-     * must be three times as fast as the line.
+     * Runs one end. The sender floods the line in turns, so the first packets of each turn find an empty queue. The test needs one turn in
+     * which the sender is three times as fast as the line.
      */
     static final class Flood {
         static final long BYTES_PER_SECOND = 1_000_000;
@@ -79,7 +79,7 @@ final class EmulatedLineTest {
                     final long nowNs = System.nanoTime();
                     datagram.clear().putLong(0, number).putLong(8, nowNs);
                     if (number % TURN_COUNT == 0) {
-                        datagram.putLong(16, nowNs); // all datagrams of a turn contain its start
+                        datagram.putLong(16, nowNs); // each datagram contains the start time of its turn
                     }
                     channel.send(datagram, address);
                     if ((number + 1) % TURN_COUNT == 0) {
@@ -92,6 +92,7 @@ final class EmulatedLineTest {
         private static void receive(final DatagramChannel channel, final ByteBuffer datagram) throws IOException {
             final Set<String> seen = new HashSet<>();
             long lastWaitedNs = 0;
+            long lastInTurnNs = 0;
             int arrivedCount = 0; // in this turn
             for (long last = 0; seen.size() < 5; ) {
                 channel.receive(datagram.clear());
@@ -108,7 +109,8 @@ final class EmulatedLineTest {
                 }
                 if (index == 0
                         && Math.abs(lastWaitedNs - QUEUE_NS) < TOLERANCE_NS
-                        && arrivedCount < 2 * TURN_COUNT / 3) {
+                        && arrivedCount < 2 * TURN_COUNT / 3
+                        && TimeUnit.MILLISECONDS.toNanos(arrivedCount) < lastInTurnNs + TOLERANCE_NS) {
                     seen.add("queue");
                 }
                 if (index < 50 && number == last + BURST + 1) {
@@ -120,6 +122,7 @@ final class EmulatedLineTest {
                 arrivedCount = number / TURN_COUNT == last / TURN_COUNT ? arrivedCount + 1 : 1;
                 last = number;
                 lastWaitedNs = waitedNs;
+                lastInTurnNs = inTurnNs;
             }
         }
     }

@@ -166,8 +166,10 @@ final class NativeLibraryTest {
             final List<Path> libraries = files.toList();
             assertFalse(libraries.isEmpty());
             for (final Path library : libraries) {
+                final String text = Files.readString(library, StandardCharsets.ISO_8859_1);
+                assertFalse(text.contains("GLIBC_ABI_"), library::toString);
                 Pattern.compile("GLIBC_2\\.(\\d+)")
-                        .matcher(Files.readString(library, StandardCharsets.ISO_8859_1))
+                        .matcher(text)
                         .results()
                         .forEach(version ->
                                 assertTrue(Integer.parseInt(version.group(1)) <= 17, library + ": " + version.group()));

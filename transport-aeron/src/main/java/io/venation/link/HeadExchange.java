@@ -34,6 +34,7 @@ final class HeadExchange {
 
     /** Value of {@link HeadSigner#signedCount} when all statements were sent. */
     private int seenCount = -1;
+
     /**
      * Creates an exchange that starts before the position of the other end, because the last statements may have been lost.
      *
@@ -57,7 +58,7 @@ final class HeadExchange {
                         - control.header().segmentFrames());
     }
 
-    /** Returns whether the session may read a message. A statement waits until the last one of the node is stored. */
+    /** Returns whether the session may read a message. A statement waits until the signer has processed the peer's previous one. */
     boolean isReadyFor(final int templateId) {
         return templateId != SignedHeadDecoder.TEMPLATE_ID || signer.isReadyFor(session.node());
     }

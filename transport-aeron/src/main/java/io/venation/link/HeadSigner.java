@@ -94,7 +94,7 @@ final class HeadSigner implements AutoCloseable {
     private Future<?> signature;
 
     /** For each node by its name, the task that checks and stores its last statement. */
-    private final Map<String, Future<?>> keeping = new HashMap<>();
+    private final Map<String, Future<?>> storeTasks = new HashMap<>();
 
     private long checkedNs;
     private long restUntilNs;
@@ -154,7 +154,7 @@ final class HeadSigner implements AutoCloseable {
 
     /** Runs one turn. An error of the disk stops neither the stream nor the signatures of other segments. */
     int doWork() {
-        reportKept();
+        removeFinishedTasks();
         final long nowNs = clock.nanoTime();
         if (nowNs - restUntilNs < 0
                 || goal == null && nowNs - checkedNs < INTERVAL_NS
@@ -181,9 +181,9 @@ final class HeadSigner implements AutoCloseable {
         return 1;
     }
 
-    /** Returns whether {@link #keep} accepts a statement of a node. One at a time, so that no node can fill the worker's queue. */
+    /** Returns whether {@link #keep} may be called for a node. Each node has at most one pending statement, so it cannot fill the worker's queue. */
     boolean isReadyFor(final String node) {
-        return !keeping.containsKey(node);
+        return !storeTasks.containsKey(node);
     }
 
     /**
@@ -191,7 +191,7 @@ final class HeadSigner implements AutoCloseable {
      *
      * @param node  name of the node that has sent the statement.
      * @param bytes {@link SignedHead#LENGTH} bytes from that node.
-     * @throws SessionException if they are no statement about durable frames of this journal.
+     * @throws SessionException if the bytes are not a statement about durable frames of this journal.
      */
     void keep(final String node, final byte[] bytes) {
         final SignedHead head = SignedHead.decode(bytes);
@@ -205,11 +205,13 @@ final class HeadSigner implements AutoCloseable {
         }
         try {
             final TrustedNode peer = keys.trusted().find(node);
-            final boolean isOwn =
+            final boolean hasSendersKey =
                     peer != null && peer.id().equals(head.node()); // false for a moment after a change of keys
-            if (isOwn && head.firstSequence() >= control.first()) {
+            // Retention counts only segments. So a file of statements must not exist without its segment, for example
+            // in a gap.
+            if (hasSendersKey && head.firstSequence() >= control.first() && reader.hasSegment(head.firstSequence())) {
                 final boolean isComplete = head.tree().size() == header.segmentFrames();
-                keeping.put(node, submit(() -> SignedHeads.keep(directory, head, isComplete)));
+                storeTasks.put(node, submit(() -> SignedHeads.keep(directory, head, isComplete)));
             }
         } catch (final IOException e) {
             report(e);
@@ -217,17 +219,18 @@ final class HeadSigner implements AutoCloseable {
     }
 
     /** Removes the tasks of {@link #keep} that are done, and reports their errors. */
-    private void reportKept() {
-        if (keeping.isEmpty()) {
+    private void removeFinishedTasks() {
+        if (storeTasks.isEmpty()) {
             return; // an iterator would allocate in each turn
         }
-        for (final Iterator<Future<?>> tasks = keeping.values().iterator(); tasks.hasNext(); ) {
+        for (final Iterator<Future<?>> tasks = storeTasks.values().iterator(); tasks.hasNext(); ) {
             final Future<?> task = tasks.next();
             if (task.isDone()) {
                 tasks.remove();
                 try {
                     requireSuccess(task);
-                } catch (final IOException e) { // for example a full disk: the frames are more important
+                } catch (final IOException
+                        | RuntimeException e) { // for example a full disk: the frames are more important
                     report(e);
                 }
             }
@@ -235,10 +238,10 @@ final class HeadSigner implements AutoCloseable {
     }
 
     /** Reports that a signature was not read or written. Reports the same error once. */
-    void report(final IOException e) {
+    void report(final Exception e) {
         if (!failure.equals(e.getMessage())) {
             failure = String.valueOf(e.getMessage());
-            log.accept(directory + ": the frames on disk cannot be signed: " + failure);
+            log.accept(directory + ": a signature cannot be created, read or stored: " + failure);
         }
     }
 
@@ -447,6 +450,6 @@ final class HeadSigner implements AutoCloseable {
             own.close();
         }
         reader.close();
-        reportKept();
+        removeFinishedTasks();
     }
 }

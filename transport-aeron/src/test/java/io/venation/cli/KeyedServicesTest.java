@@ -141,7 +141,7 @@ final class KeyedServicesTest {
                 assertEquals(1, sink.err().split("connected to", -1).length - 1, sink.err());
                 sink.interrupt();
             }
-            assertTrue(source.err().contains("orders: the frames on disk cannot be signed: "), source.err());
+            assertTrue(source.err().contains("orders: a signature cannot be created, read or stored: "), source.err());
             source.interrupt();
         }
     }

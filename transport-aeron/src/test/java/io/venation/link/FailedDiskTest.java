@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -69,11 +70,15 @@ final class FailedDiskTest {
         final Path origin = folder.resolve("origin");
         final int port = FreePort.find();
         final List<String> log = new ArrayList<>();
+        final AtomicInteger connectionCount = new AtomicInteger();
         try (FailingDisk disk = FailingDisk.create(folder)) {
             assumeTrue(disk != null, "skipped: this user cannot mount a loop device");
             final Path copy = disk.root().resolve("journal");
             final LinkSink.Options options = new LinkSink.Options(copy, "copy", false, false, Retention.ALL, log::add);
-            final LinkSink.Source address = () -> SessionEndpoint.to("127.0.0.1", port, 0);
+            final LinkSink.Source address = () -> {
+                connectionCount.incrementAndGet();
+                return SessionEndpoint.to("127.0.0.1", port, 0);
+            };
             try (EmbeddedDriver driver = EmbeddedDriver.launch();
                     LinkWriter writer = open(origin);
                     LinkSource source = new LinkSource(
@@ -92,7 +97,13 @@ final class FailedDiskTest {
                     Turns.until(() -> log.getLast().endsWith("; connecting again"), source, sink);
                     assertTrue(log.getLast().startsWith(copy + ": "), log::toString);
                     disk.notice();
-                    Turns.until(() -> !status.isStreaming(), source, sink);
+                    // The source takes the position in the next request for durable. Wait until that connection has
+                    // ended too.
+                    final int firstCount = connectionCount.get();
+                    Turns.until(
+                            () -> connectionCount.get() > firstCount + 1 || status.durable() > DURABLE_COUNT,
+                            source,
+                            sink);
                     assertEquals(DURABLE_COUNT, status.durable());
                 }
 

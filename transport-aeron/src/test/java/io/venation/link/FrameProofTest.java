@@ -227,6 +227,23 @@ final class FrameProofTest {
         assertEquals(List.of(sink.key().id()), nodes(prove(1)));
     }
 
+    /** A hostile source can move a sink with {@code --restart} far ahead. It could then create a file for each segment of the gap. */
+    @Test
+    void shouldStoreNoStatementAboutAGap() throws IOException {
+        final SignedHead head = SignedHead.decode(statementOfSink());
+        try (FrameJournal copy = FrameJournal.open(journal, kernels, SystemEpochClock.INSTANCE, true)) {
+            copy.restart(1L << 50, SegmentHeader.NO_HEAD);
+        }
+        final SegmentHeader missing =
+                new SegmentHeader(head.streamId(), head.suite(), SEGMENT_FRAMES, 5 * SEGMENT_FRAMES, head.chainHead());
+        try (JournalControl control = JournalControl.open(journal);
+                HeadSigner signer = new HeadSigner(source, kernels, clock, journal, control, log::add, Runnable::run)) {
+            signer.keep(
+                    "sink", SignedHead.sign(missing, head.tree(), 0, sink.key()).bytes());
+        }
+        assertFalse(Files.exists(SegmentFiles.headsPath(journal, missing.firstSequence())));
+    }
+
     /** No message follows the statement. The signer either continues or ends. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

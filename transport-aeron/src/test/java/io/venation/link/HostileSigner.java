@@ -13,7 +13,6 @@ import io.venation.journal.SegmentFiles;
 import io.venation.journal.SegmentHeader;
 import io.venation.receipt.Suite;
 import io.venation.security.KeyDirectory;
-import io.venation.security.NodeId;
 import io.venation.security.NodeKey;
 import io.venation.security.TrustedNode;
 import io.venation.session.SessionException;
@@ -36,13 +35,15 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class HostileSigner implements AutoCloseable {
     private static final int SEGMENT_FRAMES = 4;
     private static final int FRAME_COUNT = 7;
-    /** An input contains these first bytes of each statement. The key and the signature follow them. */
-    private static final int INPUT_LENGTH = SignedHeadDecoder.publicKeyEncodingOffset();
+    /** An input contains these first bytes of each statement. The key and the signature follow them in the statement. */
+    private static final int FIELDS_LENGTH = SignedHeadDecoder.publicKeyEncodingOffset();
+    /** In an input, a byte follows the fields. With its lowest bit, the statement has the honest node's key. The next bit damages the signature. */
+    private static final int INPUT_LENGTH = FIELDS_LENGTH + 1;
 
     private final FrameKernels kernels = Kernels.select();
     private final List<String> log = new ArrayList<>();
     private final Path journal;
-    private final NodeId honest;
+    private final NodeKey honest;
     private final NodeKey attacker;
     private final JournalControl control;
     private final HeadSigner signer;
@@ -53,18 +54,14 @@ public final class HostileSigner implements AutoCloseable {
     public HostileSigner(final Path folder) throws IOException {
         journal = folder.resolve("journal");
         final KeyDirectory keys = new KeyDirectory(folder.resolve("honest"), new char[0]);
-        honest = keys.key().id();
+        honest = keys.key();
         attacker = new KeyDirectory(folder.resolve("attacker"), new char[0]).key();
         keys.changeTrusted(nodes -> nodes.with(new TrustedNode("attacker", attacker.id(), List.of(), "")));
         final SegmentHeader header =
                 new SegmentHeader(new UUID(1, 2), Suite.DEFAULT, SEGMENT_FRAMES, 0, SegmentHeader.NO_HEAD);
         FrameJournal.create(journal, header, kernels, SystemEpochClock.INSTANCE, false)
                 .close();
-        try (LinkWriter writer = LinkWriter.open(journal, kernels, new Acknowledgement.Durable(), Retention.ALL)) {
-            for (int i = 0; i < FRAME_COUNT; i++) {
-                assertEquals(i, writer.offer(new UnsafeBuffer(new byte[i]), 0, i));
-            }
-        }
+        write(0, FRAME_COUNT);
         control = JournalControl.open(journal);
         final CachedNanoClock clock = new CachedNanoClock();
         signer = new HeadSigner(keys, kernels, clock, journal, control, log::add, Runnable::run);
@@ -72,14 +69,23 @@ public final class HostileSigner implements AutoCloseable {
             // each turn reads a part of the journal
         }
         for (int first = 0; first < FRAME_COUNT; first += SEGMENT_FRAMES) {
-            own.add(SignedHeads.find(journal, first, honest));
+            own.add(SignedHeads.find(journal, first, honest.id()));
+        }
+        write(FRAME_COUNT, FRAME_COUNT + 1); // not signed, so that a forged statement can be longer than the true one
+    }
+
+    private void write(final int first, final int end) throws IOException {
+        try (LinkWriter writer = LinkWriter.open(journal, kernels, new Acknowledgement.Durable(), Retention.ALL)) {
+            for (int i = first; i < end; i++) {
+                assertEquals(i, writer.offer(new UnsafeBuffer(new byte[i]), 0, i));
+            }
         }
     }
 
-    /** Returns an input with true statements about all frames. */
+    /** Returns an input with true statements about all signed frames. */
     public byte[] genuineStatements() {
         final ByteBuffer input = ByteBuffer.allocate(own.size() * INPUT_LENGTH);
-        own.forEach(head -> input.put(head.bytes(), 0, INPUT_LENGTH));
+        own.forEach(head -> input.put(head.bytes(), 0, FIELDS_LENGTH).put((byte) 0));
         return input.array();
     }
 
@@ -99,7 +105,7 @@ public final class HostileSigner implements AutoCloseable {
         for (int sequence = 0; sequence < FRAME_COUNT; sequence++) {
             final List<FrameProof.Signer> nodes = FrameProof.check(FrameProof.make(journal, sequence, kernels), kernels)
                     .nodes();
-            assertTrue(nodes.stream().anyMatch(node -> node.id().equals(honest)));
+            assertTrue(nodes.stream().anyMatch(node -> node.id().equals(honest.id())));
             namedCount += nodes.size() - 1;
         }
         for (final SignedHead head : own) {
@@ -108,12 +114,14 @@ public final class HostileSigner implements AutoCloseable {
         return namedCount;
     }
 
-    private byte[] signed(final byte[] fields) {
-        final ByteBuffer statement =
-                ByteBuffer.allocate(SignedHead.LENGTH).put(fields).put(attacker.publicKey());
-        return statement
-                .put(attacker.sign(Arrays.copyOf(statement.array(), statement.position())))
-                .array();
+    private byte[] signed(final byte[] input) {
+        final byte forgery = input[FIELDS_LENGTH];
+        final ByteBuffer statement = ByteBuffer.allocate(SignedHead.LENGTH)
+                .put(input, 0, FIELDS_LENGTH)
+                .put(((forgery & 1) == 0 ? attacker : honest).publicKey());
+        final byte[] signature = attacker.sign(Arrays.copyOf(statement.array(), statement.position()));
+        signature[0] ^= (byte) (forgery & 2);
+        return statement.put(signature).array();
     }
 
     @Override

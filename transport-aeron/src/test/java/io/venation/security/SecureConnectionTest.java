@@ -399,8 +399,8 @@ class SecureConnectionTest {
     }
 
     /**
-     * Only the client's timer sees the time pass. The other threads of the client are a day ahead from the start, so the timer does
-     * not take the day for silence.
+     * The test advances only the clock of the client's timer. The client's other threads always read a time of one day. So the last
+     * message never looks old, and the limit on silence does not end the connection.
      */
     @Test
     void shouldReplaceTheKeysAfterADay() throws Exception {
@@ -421,7 +421,8 @@ class SecureConnectionTest {
         server.awaitReady();
         for (final long nextNs : new long[] {dayNs - 1, dayNs}) {
             turns.drainPermits();
-            turns.acquire(3); // the first turn can have read the last time, and the third one follows a complete turn
+            // The first turn may have read the previous time. The start of the third shows that the second is complete.
+            turns.acquire(3);
             assertFalse(client.hasEvent());
             timerNs.set(nextNs);
         }
