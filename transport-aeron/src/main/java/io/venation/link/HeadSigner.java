@@ -207,8 +207,7 @@ final class HeadSigner implements AutoCloseable {
             final TrustedNode peer = keys.trusted().find(node);
             final boolean hasSendersKey =
                     peer != null && peer.id().equals(head.node()); // false for a moment after a change of keys
-            // Retention counts only segments. So a file of statements must not exist without its segment, for example
-            // in a gap.
+            // Retention counts only segments, so it would not limit the files of statements about a gap.
             if (hasSendersKey && head.firstSequence() >= control.first() && reader.hasSegment(head.firstSequence())) {
                 final boolean isComplete = head.tree().size() == header.segmentFrames();
                 storeTasks.put(node, submit(() -> SignedHeads.keep(directory, head, isComplete)));
@@ -229,9 +228,8 @@ final class HeadSigner implements AutoCloseable {
                 tasks.remove();
                 try {
                     requireSuccess(task);
-                } catch (final IOException
-                        | RuntimeException e) { // for example a full disk: the frames are more important
-                    report(e);
+                } catch (final IOException | RuntimeException e) {
+                    report(e); // for example a full disk; the stream continues
                 }
             }
         }
@@ -239,8 +237,9 @@ final class HeadSigner implements AutoCloseable {
 
     /** Reports that a signature was not read or written. Reports the same error once. */
     void report(final Exception e) {
-        if (!failure.equals(e.getMessage())) {
-            failure = String.valueOf(e.getMessage());
+        final String reason = e instanceof IOException && e.getMessage() != null ? e.getMessage() : e.toString();
+        if (!failure.equals(reason)) {
+            failure = reason;
             log.accept(directory + ": a signature cannot be created, read or stored: " + failure);
         }
     }
