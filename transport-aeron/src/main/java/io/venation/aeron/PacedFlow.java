@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteOrder;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.status.CountersManager;
 
 /**
@@ -28,6 +29,9 @@ final class PacedFlow extends UnicastFlowControl {
     private final LineOptions options;
     private final Supplier<DatagramPeer> peer;
     private final LineStatus status = new LineStatus();
+
+    /** The driver's clock, which also gives the time of {@link #onIdle}. After a pause of the process, it is behind the system's. */
+    private NanoClock clock;
 
     private Runnable allocation;
     private PacedSendEndpoint endpoint;
@@ -69,6 +73,7 @@ final class PacedFlow extends UnicastFlowControl {
             final int termLength) {
         TermMemory.require(context, channel, termLength);
         super.initialize(context, counters, channel, streamId, sessionId, registrationId, firstTermId, termLength);
+        clock = context.nanoClock();
         initialTermId = firstTermId;
         termBits = LogBufferDescriptor.positionBitsToShift(termLength);
         pacing.add(channel.canonicalForm(), streamId, sessionId, this);
@@ -91,7 +96,7 @@ final class PacedFlow extends UnicastFlowControl {
     }
 
     void onReport(final DirectBuffer message) {
-        final long nowNs = System.nanoTime();
+        final long nowNs = clock.nanoTime();
         if (rate == null) {
             rate = new LineRate(options.bytesPerSecond() / 1e9, nowNs, nowNs);
             repairs = new RepairQueue();

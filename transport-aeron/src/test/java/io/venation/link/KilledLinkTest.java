@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.FreePort;
+import io.venation.aeron.LineOptions;
 import io.venation.cli.Forked;
 import io.venation.cli.VenationMain;
 import io.venation.hashing.Kernels;
@@ -28,6 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class KilledLinkTest {
     private static final int KILL_COUNT = Integer.getInteger("venation.link.kills", 4);
     private static final long SEED = Long.getLong("venation.link.seed", 13);
+
+    /** Paces and repairs the streams, as between two machines. */
+    private static final String AS_A_LINE = "-D" + LineOptions.LOOPBACK_PROPERTY + "=true";
+
     private static final int PROGRESS = 200;
     private static final long STOPPED_MS = TimeUnit.SECONDS.toMillis(15);
 
@@ -77,7 +82,7 @@ final class KilledLinkTest {
     }
 
     private Process java(final Class<?> main, final String... args) throws IOException {
-        final List<String> command = new ArrayList<>(Forked.java("-XX:TieredStopAtLevel=1", main.getName()));
+        final List<String> command = new ArrayList<>(Forked.java("-XX:TieredStopAtLevel=1", AS_A_LINE, main.getName()));
         command.addAll(List.of(args));
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -195,12 +200,16 @@ final class KilledLinkTest {
     /** Returns the number of the writer of each frame, in order. */
     private static List<Long> writers(final Path directory) throws IOException {
         final List<Long> writers = new ArrayList<>();
+        final long[] number = {0};
         try (LinkReader reader = new LinkReader(directory, 0, Kernels.select())) {
             int count;
             do {
                 count = reader.poll((sequence, buffer, offset, length) -> {
                     assertEquals(writers.size(), sequence);
-                    writers.add(buffer.getLong(offset));
+                    final long writer = buffer.getLong(offset);
+                    number[0] = writers.isEmpty() || writers.getLast() != writer ? 0 : number[0] + 1;
+                    assertEquals(number[0], buffer.getLong(offset + Long.BYTES), "each frame once, and in order");
+                    writers.add(writer);
                 });
             } while (count > 0);
             assertEquals(0, count, "next=" + reader.next());

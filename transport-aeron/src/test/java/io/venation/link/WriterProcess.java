@@ -12,7 +12,7 @@ import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Writes frames that contain its number until it is killed, and notes the acknowledged position in a file. It writes
+ * Writes frames that contain its number and their own until it is killed, and notes the acknowledged position in a file. It writes
  * until the copy is {@value #LEAD} frames behind, so the sink always has work and still catches up soon.
  */
 final class WriterProcess {
@@ -34,12 +34,15 @@ final class WriterProcess {
                 DataOutputStream notes = new DataOutputStream(new FileOutputStream(arguments[3], true))) {
             AgentRunner.startOnThread(commit);
             long noted = 0;
+            long count = 0;
             long next = 0;
             long limit = 0;
             while (true) {
                 if (next < limit) {
+                    payload.putLong(Long.BYTES, count);
                     final long result = writer.offer(payload, 0, payload.capacity());
                     if (result >= 0) {
+                        count++;
                         next = result;
                     } else if (result != ResultCode.DISK_FULL) {
                         throw new AssertionError("result=" + result);
