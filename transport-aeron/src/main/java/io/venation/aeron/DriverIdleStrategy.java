@@ -13,7 +13,8 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
  * Lets the driver's thread wait for datagrams. Between those of another machine it sleeps, because a turn without a datagram
- * costs as much as one with a datagram. For peers on this machine it uses the strategy of the profile.
+ * costs as much as one with a datagram. For peers on this machine it uses the strategy of the profile. If that strategy
+ * sleeps at all, the thread sleeps longer while the process is quiet: see {@link LineLoad}.
  */
 final class DriverIdleStrategy implements IdleStrategy {
     /** Socket buffers of the default size hold what 5 Gbit/s bring in this time. */
@@ -21,6 +22,7 @@ final class DriverIdleStrategy implements IdleStrategy {
 
     private final IdleStrategy local;
     private final IdleStrategy line;
+    private final boolean canBeQuiet;
     private final ReceiveGuard guard;
     private final LineLoad load;
     private final MediaDriver.Context context;
@@ -31,6 +33,7 @@ final class DriverIdleStrategy implements IdleStrategy {
         this.load = load;
         this.context = context;
         local = of(idle);
+        canBeQuiet = idle == Profile.Idle.BACKOFF || idle == Profile.Idle.SLEEP;
         line = load.newDriverStrategy(LINE_SLEEP_NS);
     }
 
@@ -72,7 +75,7 @@ final class DriverIdleStrategy implements IdleStrategy {
                     guard.shortestRoundTripNs(),
                     nowNs);
         }
-        if (sleeps()) {
+        if ((canBeQuiet && load.updateQuiet(nowNs)) || sleeps()) {
             line.idle();
         } else {
             local.idle();

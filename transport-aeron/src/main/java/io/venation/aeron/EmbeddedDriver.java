@@ -325,7 +325,7 @@ public final class EmbeddedDriver implements AutoCloseable {
 
     /**
      * Creates an idle strategy for the agents of sessions. It never spins, because the driver and other agents need the processor
-     * time. It sleeps for 200 µs, or for a millisecond while the driver moves much data over long lines.
+     * time. It sleeps for 200 µs, or for a millisecond while the process is quiet or moves much data over long lines.
      *
      * @return a strategy for any number of threads.
      */

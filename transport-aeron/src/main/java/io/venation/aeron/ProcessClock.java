@@ -12,7 +12,7 @@ import org.agrona.concurrent.NanoClock;
  * <p>An embedded driver and its client share this clock. With the system's clocks, each of them would detect a timeout
  * of the other after a pause of 10 s, and the client would close all streams.
  *
- * <p>Any thread. At least one thread reads the clock all the time: the client's thread, every millisecond.
+ * <p>Any thread. At least one thread reads the clock all the time: the client's thread, every few milliseconds.
  */
 final class ProcessClock implements NanoClock, EpochClock {
     /** A longer time between two readings is a pause and counts as this time. */

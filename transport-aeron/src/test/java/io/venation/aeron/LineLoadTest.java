@@ -1,10 +1,13 @@
 package io.venation.aeron;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.IdleStrategy;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +27,26 @@ final class LineLoadTest {
         assertEquals(sleepUs * 1_000, load.sleepNs(200_000));
         load.update(megabits * 125_000, roundTripNs, 3 * SECOND_NS);
         assertEquals(200_000, load.sleepNs(200_000), "the stream has ended");
+    }
+
+    @Test
+    void shouldSleepLongerOnlyWithoutFramesAndWithoutWork() {
+        final LineLoad load = new LineLoad();
+        final IdleStrategy agent = load.newAgentStrategy(200_000);
+        load.update(0, 0, SECOND_NS);
+        load.update(2_000, 0, 2 * SECOND_NS); // heartbeats
+        assertTrue(load.updateQuiet(2 * SECOND_NS));
+        assertEquals(1_000_000, load.sleepNs(200_000));
+
+        agent.idle(1);
+        assertEquals(200_000, load.sleepNs(200_000), "the driver has not seen the work yet");
+        assertFalse(load.updateQuiet(3 * SECOND_NS));
+        assertFalse(load.updateQuiet(3 * SECOND_NS + 4_000_000));
+        assertEquals(200_000, load.sleepNs(200_000));
+        assertTrue(load.updateQuiet(3 * SECOND_NS + 5_000_000));
+
+        load.update(2_000 + 50 * 12_448, 0, 4 * SECOND_NS); // a slow stream
+        assertFalse(load.updateQuiet(4 * SECOND_NS));
     }
 
     @ParameterizedTest
