@@ -70,6 +70,8 @@ import org.agrona.sbe.MessageEncoderFlyweight;
 
 /** Controls a running node from another process. One request at a time. Thread-safe. */
 public final class NodeClient implements AutoCloseable {
+    static final String LOST = "the connection to the node was lost. Check that it runs, and try again";
+
     /** Time for an answer, in addition to the deadline of a request. */
     private static final long ANSWER_MS = 10_000;
 
@@ -124,7 +126,7 @@ public final class NodeClient implements AutoCloseable {
 
     /** Passes answers to the thread that waits for them. */
     private static final class Answers implements ConnectionHandler {
-        /** Contains a {@link MessageOutput}, then messages, and an exception if the connection has ended. */
+        /** Contains a {@link MessageOutput}, then messages, and an exception if the connection is lost or has ended. */
         private final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
 
         @Override
@@ -147,6 +149,11 @@ public final class NodeClient implements AutoCloseable {
             final byte[] copy = new byte[length];
             message.getBytes(0, copy);
             events.add(copy);
+        }
+
+        @Override
+        public void onLost() {
+            events.add(new UnreachableException(LOST));
         }
 
         @Override

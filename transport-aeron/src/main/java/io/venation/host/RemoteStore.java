@@ -208,9 +208,12 @@ final class RemoteStore implements StoreAccess, ConnectionHandler {
 
     @Override
     public void onOpen(final MessageOutput opened) {
-        if (!output.complete(opened)) { // the client has connected again
-            fail(new IOException("the connection to the node was lost. Try again"));
-        }
+        output.complete(opened);
+    }
+
+    @Override
+    public void onLost() {
+        fail(new IOException(NodeClient.LOST));
     }
 
     @Override

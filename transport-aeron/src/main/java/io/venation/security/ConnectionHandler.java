@@ -46,6 +46,12 @@ public interface ConnectionHandler {
     }
 
     /**
+     * Reports that the connection of a {@link SecureClient} is lost, so messages on it can be lost too. The client then tries to connect
+     * again for a minute.
+     */
+    default void onLost() {}
+
+    /**
      * Removes all keys. This is the last call.
      *
      * @param reason      one line for the user, or null if one of the ends has closed the connection.

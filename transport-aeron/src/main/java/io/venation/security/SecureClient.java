@@ -249,6 +249,9 @@ public final class SecureClient implements AutoCloseable {
         if (isConnected) {
             isConnected = false;
             lostNs = nowNs;
+            if (removal == null && !isClosed) { // otherwise the handler receives the reason at once
+                handler.onLost();
+            }
         }
         if (removal != null) {
             return removal;

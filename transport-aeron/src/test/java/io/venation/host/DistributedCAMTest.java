@@ -21,6 +21,7 @@ import io.venation.object.ObjectWriter;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
+import io.venation.security.Relay;
 import io.venation.security.TrustedNode;
 import io.venation.snapshot.SnapshotWriter;
 import io.venation.snapshot.Snapshots;
@@ -129,6 +130,29 @@ final class DistributedCAMTest {
         @Override
         public void close() {
             access.close();
+        }
+    }
+
+    /** The relay ends as a killed node does. A client that only waits for a new connection fails a minute later, with another message. */
+    @Test
+    void shouldFailAtOnceIfTheConnectionIsLost() throws Exception {
+        final int port = FreePort.find();
+        final Relay relay = new Relay(port, Peers.parse(node.address()).getPort());
+        try (RemoteStore store = new RemoteStore("127.0.0.1:" + port, null, access.keys())) {
+            store.check(node.id().digest(), List.of(Digest.of())).join();
+            relay.close();
+            IOException failure = null;
+            while (failure == null) {
+                try {
+                    store.checkOpen();
+                    Thread.sleep(1);
+                } catch (final IOException e) {
+                    failure = e;
+                }
+            }
+            assertEquals(NodeClient.LOST, failure.getMessage());
+        } finally {
+            relay.close();
         }
     }
 
