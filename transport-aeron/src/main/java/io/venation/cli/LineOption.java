@@ -19,22 +19,26 @@ final class LineOption {
             description = "Highest rate in bits per second, for example 80m or 2g (default: what the line carries).")
     private Long bytesPerSecond;
 
+    private Integer parity;
+
     @Option(
             names = "--parity",
             paramLabel = "N",
             description = "Send one more datagram for N datagrams, 1 to 64, so that the receiver can rebuild a lost one"
                     + " without a round trip (default: none).")
-    private Integer parity;
+    void parity(final int value) {
+        try {
+            parity = new LineOptions(LineOptions.NO_LIMIT, value).parity();
+        } catch (final IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), "--parity=" + value + ": must be from 0 to 64", e);
+        }
+    }
 
     /** Returns the settings. */
     LineOptions options() {
         final LineOptions defaults = LineOptions.ofProperties();
-        try {
-            return new LineOptions(
-                    bytesPerSecond == null ? defaults.bytesPerSecond() : bytesPerSecond,
-                    parity == null ? defaults.parity() : parity);
-        } catch (final IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), "--parity=" + parity + ": must be from 0 to 64", e);
-        }
+        return new LineOptions(
+                bytesPerSecond == null ? defaults.bytesPerSecond() : bytesPerSecond,
+                parity == null ? defaults.parity() : parity);
     }
 }

@@ -38,13 +38,22 @@ final class LinkSinkCommand extends StorageCommand {
             description = "Directory of the journal. A new or empty one becomes a journal.")
     private Path directory;
 
+    private String name;
+
     @Option(
             names = "--name",
             paramLabel = "NAME",
             description =
                     "Name of this site in the status of the source (default: the host name). With keys, the source"
                             + " uses the name under which it trusts this site.")
-    private String name;
+    void name(final String value) {
+        if (!PeerStatus.isName(value)) {
+            throw new ParameterException(
+                    spec().commandLine(),
+                    "--name=" + value + ": must have 1.." + PeerStatus.NAME_LIMIT + " bytes of printable text");
+        }
+        name = value;
+    }
 
     @Option(
             names = "--restart",
@@ -77,11 +86,8 @@ final class LinkSinkCommand extends StorageCommand {
 
     @Override
     int run() throws IOException {
-        final String known = name == null ? InetAddress.getLocalHost().getHostName() : name;
-        if (!PeerStatus.isName(known)) {
-            throw new ParameterException(
-                    spec().commandLine(),
-                    "--name=" + known + ": must have 1.." + PeerStatus.NAME_LIMIT + " bytes of printable text");
+        if (name == null) {
+            name(InetAddress.getLocalHost().getHostName());
         }
         final HostPort address = network.peer(source);
         final KeyDirectory keys = network.keys(address, "read and change the stream");
@@ -102,7 +108,7 @@ final class LinkSinkCommand extends StorageCommand {
                                             receivePort.port())
                                     .of(address.node()),
                             new LinkSink.Options(
-                                    directory, known, restarts, deduplicates, keep.retention(), console()::error)),
+                                    directory, name, restarts, deduplicates, keep.retention(), console()::error)),
                     driver.newIdleStrategy(),
                     console(),
                     "copying " + address.host() + ":" + address.port() + " to " + directory + " until interrupted"

@@ -45,6 +45,8 @@ final class StoreServeCommand extends SingleStoreCommand {
             description = "UDP address to listen at (default ${DEFAULT-VALUE}).")
     private HostPort listen;
 
+    private int peerLimit;
+
     @Option(
             names = "--peers",
             paramLabel = "COUNT",
@@ -52,7 +54,12 @@ final class StoreServeCommand extends SingleStoreCommand {
             description =
                     "Maximum number of peers at the same time (default ${DEFAULT-VALUE}). Each needs up to 48 MiB of shared"
                             + " memory.")
-    private int peerLimit;
+    void peerLimit(final int value) {
+        if (value < 1) {
+            throw new ParameterException(spec().commandLine(), "--peers=" + value + ": must be at least 1");
+        }
+        peerLimit = value;
+    }
 
     @Mixin
     private LineOption line;
@@ -73,9 +80,6 @@ final class StoreServeCommand extends SingleStoreCommand {
 
     @Override
     int run() throws IOException {
-        if (peerLimit < 1) {
-            throw new ParameterException(spec().commandLine(), "--peers=" + peerLimit + ": must be at least 1");
-        }
         final Suite suite = suite();
         // report an unusable store now, not to the first peer
         new StoreReader(directory(), kernels(), VerifyPolicy.NEVER).close();

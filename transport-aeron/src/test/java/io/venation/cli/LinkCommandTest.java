@@ -29,6 +29,8 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(180)
 final class LinkCommandTest {
@@ -147,6 +149,20 @@ final class LinkCommandTest {
         final CommandRun right = link("write", journal(), "--config", config.toString(), "--acknowledge", "written");
         assertEquals(0, right.exitCode(), right::toString);
         assertEquals(0, JSON.std.mapFrom(right.out()).get("frames"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "link source DIR, parity=99 mtu=1 page=99999 rate=1",
+        "link sink 127.0.0.1:1 DIR, name= receive-port=0 keep=7x",
+        "store serve --store DIR, peers=0 parity=-1"
+    })
+    void shouldReportAllValuesThatAreOutOfRange(final String words, final String entries) throws Exception {
+        final Path config = Files.writeString(folder.resolve("link.properties"), entries.replace(' ', '\n'));
+        final CommandRun run = CommandRun.of((words.replace("DIR", journal()) + " --config " + config).split(" "));
+        for (final String entry : entries.split(" ")) {
+            assertFails(2, "--" + entry.split("=")[0], run);
+        }
     }
 
     @Test
