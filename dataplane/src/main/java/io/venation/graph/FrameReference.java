@@ -26,11 +26,8 @@ public record FrameReference(Digest digest, ReferenceKind kind, int level, long 
         implements Comparable<FrameReference> {
     static final long ANY_LENGTH = -1;
 
-    private static final Comparator<FrameReference> ORDER = Comparator.comparing(FrameReference::digest)
-            .thenComparing(FrameReference::kind)
-            .thenComparingInt(FrameReference::level)
-            .thenComparingLong(FrameReference::length)
-            .thenComparing(FrameReference::rules, Comparator.nullsFirst(Comparator.naturalOrder()));
+    /** A chain of comparators for all fields would generate classes at the start of each command. */
+    private static final Comparator<ChildRules> RULES_ORDER = Comparator.nullsFirst(Comparator.naturalOrder());
 
     /**
      * Compares a node with this reference.
@@ -48,6 +45,10 @@ public record FrameReference(Digest digest, ReferenceKind kind, int level, long 
 
     @Override
     public int compareTo(final FrameReference other) {
-        return ORDER.compare(this, other);
+        int order = digest.compareTo(other.digest);
+        order = order == 0 ? kind.compareTo(other.kind) : order;
+        order = order == 0 ? Integer.compare(level, other.level) : order;
+        order = order == 0 ? Long.compare(length, other.length) : order;
+        return order == 0 ? RULES_ORDER.compare(rules, other.rules) : order;
     }
 }

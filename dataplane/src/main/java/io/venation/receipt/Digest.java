@@ -122,6 +122,22 @@ public record Digest(long word0, long word1, long word2, long word3) implements 
         return LatticeCoordinates.placementSlot(word0, word1, word2, word3);
     }
 
+    /** Like the generated method of a record, which is slow until the JVM has compiled it. */
+    @Override
+    public boolean equals(final Object other) {
+        return other instanceof final Digest digest
+                && word0 == digest.word0
+                && word1 == digest.word1
+                && word2 == digest.word2
+                && word3 == digest.word3;
+    }
+
+    @Override
+    public int hashCode() {
+        return ((Long.hashCode(word0) * 31 + Long.hashCode(word1)) * 31 + Long.hashCode(word2)) * 31
+                + Long.hashCode(word3);
+    }
+
     @Override
     public int compareTo(final Digest other) {
         final int first = compare(word0, other.word0);
