@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.aeron.AeronCounters;
 import io.aeron.Publication;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.LogBufferDescriptor;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.CountersReader;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -126,6 +128,38 @@ final class LineEndsTest {
                 requested.add(new NakFlyweight(sender.receive(HeaderFlyweight.HDR_TYPE_NAK)).termOffset());
             }
             assertEquals(gaps, requested);
+        }
+    }
+
+    /** A heartbeat divides the missing bytes into two gaps. Aeron's own request would contain both. */
+    @Test
+    void shouldDropTheRequestsOfAeron() throws Exception {
+        final InetSocketAddress target = new InetSocketAddress("127.0.0.1", FreePort.find());
+        try (Subscription subscription =
+                        driver.aeron().addSubscription("aeron:udp?endpoint=127.0.0.1:" + target.getPort(), 5);
+                HostileSender sender = new HostileSender("127.0.0.1", target, 5)) {
+            sender.setup();
+            sender.receive(HeaderFlyweight.HDR_TYPE_SM);
+            Turns.until(subscription::isConnected);
+            sender.header(0, HeaderFlyweight.HDR_TYPE_DATA, 0, FULL_LENGTH);
+            sender.send(HEADER_LENGTH);
+            sendTrimmed(sender, 2 * FULL_LENGTH);
+            final CountersReader counters = driver.aeron().countersReader();
+            final int[] requestsOfAeron = {-1};
+            counters.forEach((id, typeId, key, label) -> {
+                if (typeId == AeronCounters.DRIVER_RECEIVER_NAKS_SENT_TYPE_ID
+                        && key.getLong(0) == subscription.imageAtIndex(0).correlationId()) {
+                    requestsOfAeron[0] = id;
+                }
+            });
+            Turns.until(() -> counters.getCounterValue(requestsOfAeron[0]) >= 3);
+            sendTrimmed(sender, 4 * FULL_LENGTH); // the request for this gap follows those of Aeron
+
+            NakFlyweight request;
+            do {
+                request = new NakFlyweight(sender.receive(HeaderFlyweight.HDR_TYPE_NAK));
+                assertEquals(FULL_LENGTH, request.length());
+            } while (request.termOffset() != 3 * FULL_LENGTH);
         }
     }
 

@@ -180,13 +180,12 @@ final class SendReceiveProcessTest {
         }
         final int port = FreePort.find();
         final Path copy = target.resolve("source");
-        final Map<String, String> soon = Map.of("JDK_JAVA_OPTIONS", "-Daeron.image.liveness.timeout=2s");
         boolean isComplete;
         do { // until a receiver is killed before the end
             IoUtil.delete(target.toFile(), true);
             try (Forked killed = receive(port, "127.0.0.1");
                     Forked send =
-                            Forked.start(List.of(), soon, "send", source.toString(), "--to", "127.0.0.1:" + port)) {
+                            Forked.start(List.of(), Map.of(), "send", source.toString(), "--to", "127.0.0.1:" + port)) {
                 killed.waitFor(() -> Files.exists(copy) && files(copy) > 0);
                 killed.process().destroyForcibly().waitFor();
                 final long inPlace = files(copy);

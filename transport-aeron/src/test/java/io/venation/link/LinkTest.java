@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -269,6 +270,43 @@ final class LinkTest {
             }
         }
         assertSame(origin, copy);
+    }
+
+    /** A loss of power tears a frame that is not durable at the source, and one that the disk of the sink has reported as durable. */
+    @Test
+    void shouldContinueAfterATornTailAtBothEnds() throws Exception {
+        write(10);
+        final Path copy = folder.resolve("copy");
+        try (LinkSource source = source(origin, 0);
+                LinkSink sink = sink("copy", false)) {
+            Turns.until(() -> hasAll(source, "copy"), source, sink);
+        }
+        final String segment = "frames-0000000000000000";
+        final byte[] bytes = Files.readAllBytes(origin.resolve(segment));
+        final int half = SealedFrameLayout.LENGTH / 2;
+        Files.write(origin.resolve(segment), Arrays.copyOf(bytes, bytes.length + half));
+        Files.write(copy.resolve(segment), Arrays.copyOf(bytes, bytes.length - 5 * half));
+        write(10);
+        try (LinkSource source = source(origin, 0);
+                LinkSink sink = sink("copy", false)) {
+            Turns.until(() -> source.control().peer("copy").durable() == 20, source, sink);
+        }
+        assertSame(origin, copy);
+    }
+
+    @Test
+    void shouldAcknowledgeAFrameOnlyAtTheSecondSite() throws Exception {
+        try (LinkWriter writer = LinkWriter.open(origin, kernels, new Acknowledgement.Replicated(2), Retention.ALL);
+                LinkSource source = source(origin, 0);
+                LinkSink first = sink("first", false)) {
+            writer.offer(payload, 0, 1);
+            writer.commit().doWork();
+            Turns.until(() -> source.control().peer("first").durable() == 1, source, first);
+            assertEquals(0, writer.acknowledged());
+            try (LinkSink second = sink("second", false)) {
+                Turns.until(() -> writer.acknowledged() == 1, source, first, second);
+            }
+        }
     }
 
     @Test
