@@ -60,6 +60,9 @@ public final class JournalControl implements AutoCloseable {
     private static final int IS_COPY_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.isCopyEncodingOffset();
     private static final int REFUSED_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.refusedDatagramsEncodingOffset();
     private static final int REQUIRED_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.requiredSitesEncodingOffset();
+    private static final int RETENTION_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.retentionMsEncodingOffset();
+    private static final int UPTIME_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.retentionUptimeMsEncodingOffset();
+
     /** From the first copy of a position to the head, and to the second copy. */
     private static final int HEAD_OFFSET = Long.BYTES;
 
@@ -531,6 +534,25 @@ public final class JournalControl implements AutoCloseable {
     long deletable() {
         final int count = Math.clamp(get(REQUIRED_OFFSET), 0, PEER_LIMIT);
         return count == 0 || isCopy() ? Long.MAX_VALUE : replicated(count);
+    }
+
+    /**
+     * Advances the time by which segments age. It follows the system's clock, but never faster than the monotonic clock, also from one
+     * process to the next. So it does not count a jump ahead, or the time for which the machine was off.
+     *
+     * @param nowMs    the system's clock, ms since 1970.
+     * @param uptimeMs the system's monotonic clock.
+     * @param leastMs  the time is at least this, unless the system's clock is earlier.
+     * @return ms since 1970.
+     */
+    long advanceRetention(final long nowMs, final long uptimeMs, final long leastMs) {
+        // In this order, a process that advances the time meanwhile cannot make this one count an interval twice.
+        final long lastMs = get(RETENTION_OFFSET);
+        final long elapsedMs = Math.max(0, uptimeMs - get(UPTIME_OFFSET));
+        final long timeMs = lastMs == 0 ? nowMs : Math.min(nowMs, Math.max(lastMs + elapsedMs, leastMs));
+        set(UPTIME_OFFSET, uptimeMs);
+        set(RETENTION_OFFSET, timeMs);
+        return timeMs;
     }
 
     private long durableAt(final int index) {

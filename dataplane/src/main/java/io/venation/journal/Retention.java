@@ -3,10 +3,15 @@ package io.venation.journal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Limits the size and the age of a journal. The newest segment always stays, and so do segments that still wait for their
  * acknowledgement by other sites ({@link JournalControl#requireSites}).
+ *
+ * <p>A jump of the system's clock deletes no segment early. After a jump, or after the machine was off, segments stay longer by up to
+ * that time, but at most about twice as long.
  *
  * @param bytes maximum size of all segments, &gt; 0.
  * @param ageMs maximum age of a segment since its last write, in milliseconds, &gt; 0.
@@ -14,6 +19,9 @@ import java.nio.file.Path;
 public record Retention(long bytes, long ageMs) {
     /** Keeps everything. */
     public static final Retention ALL = new Retention(Long.MAX_VALUE, Long.MAX_VALUE);
+
+    /** The clock of a file server can differ from that of this machine. */
+    private static final long CLOCK_TOLERANCE_MS = TimeUnit.HOURS.toMillis(1);
 
     /**
      * Deletes the oldest segments of a journal that exceed a limit. The writer may be another process.
@@ -24,14 +32,27 @@ public record Retention(long bytes, long ageMs) {
      * @throws IOException if the directory cannot be read or a file cannot be deleted.
      */
     public void apply(final Path directory, final JournalControl control, final long nowMs) throws IOException {
+        apply(directory, control, nowMs, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    }
+
+    void apply(final Path directory, final JournalControl control, final long nowMs, final long uptimeMs)
+            throws IOException {
+        // After a jump, the time is behind the system's clock. It catches up to the oldest segment, which then has the
+        // age 0.
+        final long oldestMs =
+                SegmentFiles.modifiedMs(directory, control.header().segmentOf(control.first()));
+        final long timeMs = control.advanceRetention(nowMs, uptimeMs, oldestMs);
         if (equals(ALL)) {
             return;
         }
         final long[] segments = SegmentFiles.list(directory);
+        if (ageMs != Long.MAX_VALUE && oldestMs - nowMs > CLOCK_TOLERANCE_MS) {
+            resetFutureTimes(directory, segments, nowMs);
+        }
         final long segmentLength = SegmentFiles.offset(control.header().segmentFrames());
         for (int i = 0; i < segments.length - 1 && segments[i + 1] <= control.deletable(); i++) {
             final Path path = SegmentFiles.path(directory, segments[i]);
-            final boolean isOld = nowMs - Files.getLastModifiedTime(path).toMillis() > ageMs;
+            final boolean isOld = timeMs - Files.getLastModifiedTime(path).toMillis() > ageMs;
             if (!isOld && (segments.length - i) * segmentLength <= bytes) {
                 break;
             }
@@ -40,5 +61,15 @@ public record Retention(long bytes, long ageMs) {
         }
         SegmentFiles.deleteHeads(directory, control.first()); // a killed process can have left some
         JournalGap.delete(directory, 0, control.first());
+    }
+
+    /** Lets segments age from now on if they were written before the clock was set back. They would otherwise stay until their time. */
+    private static void resetFutureTimes(final Path directory, final long[] segments, final long nowMs)
+            throws IOException {
+        for (final long segment : segments) {
+            if (SegmentFiles.modifiedMs(directory, segment) > nowMs) {
+                Files.setLastModifiedTime(SegmentFiles.path(directory, segment), FileTime.fromMillis(nowMs));
+            }
+        }
     }
 }

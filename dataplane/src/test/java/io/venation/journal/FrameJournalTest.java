@@ -26,6 +26,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -37,6 +38,7 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FrameJournalTest {
@@ -443,34 +445,40 @@ class FrameJournalTest {
         }
     }
 
-    /** The system's clock jumps by 30 days, as after a wrong answer of a time server. */
-    @Test
-    void shouldDeleteNothingAfterAJumpOfTheClock() throws Exception {
-        final long[] nowMs = {System.currentTimeMillis()};
-        final SteadyClock clock = new SteadyClock(() -> nowMs[0], System::nanoTime);
-        final Retention oneWeek = new Retention(Long.MAX_VALUE, TimeUnit.DAYS.toMillis(7));
-        try (FrameJournal journal =
-                FrameJournal.create(directory(), NumberedFrames.header(), frames.kernels, clock, false)) {
-            frames.append(journal, 3 * NumberedFrames.SEGMENT_FRAMES);
-            nowMs[0] += TimeUnit.DAYS.toMillis(30);
-            journal.retain(oneWeek);
-            assertEquals(0, journal.control().first());
-            oneWeek.apply(directory(), journal.control(), nowMs[0]);
-            assertEquals(2 * NumberedFrames.SEGMENT_FRAMES, journal.control().first(), "the segments are really old");
-        }
-    }
-
-    /** The process has started while the system's clock was 30 days ahead. */
-    @Test
-    void shouldFollowAClockThatIsCorrectedAfterTheStart() throws Exception {
-        final long[] nowMs = {System.currentTimeMillis() + TimeUnit.DAYS.toMillis(30)};
-        final SteadyClock clock = new SteadyClock(() -> nowMs[0], System::nanoTime);
-        nowMs[0] = System.currentTimeMillis();
-        try (FrameJournal journal =
-                FrameJournal.create(directory(), NumberedFrames.header(), frames.kernels, clock, false)) {
-            frames.append(journal, 3 * NumberedFrames.SEGMENT_FRAMES);
-            journal.retain(new Retention(Long.MAX_VALUE, TimeUnit.DAYS.toMillis(7)));
-            assertEquals(0, journal.control().first());
+    /**
+     * Writes a segment each day for 40 days, and keeps a week. Each day is a new command. The system's clock is wrong from the day 10 until
+     * another one, as after a wrong answer of a time server. The machine can restart on the day 10.
+     */
+    @ParameterizedTest
+    @CsvSource({
+        "0, 0, false, 7",
+        "30, 12, false, 15",
+        "30, 40, false, 15",
+        "30, 40, true, 16",
+        "-30, 12, false, 15",
+        "-30, 40, true, 16",
+        "20000, 25, true, 16"
+    })
+    void shouldDeleteNothingEarlyAfterAJumpOfTheClock(
+            final long jumpDays, final int correctedDay, final boolean restarts, final int longestDays)
+            throws Exception {
+        final long dayMs = TimeUnit.DAYS.toMillis(1);
+        final long startMs = TimeUnit.DAYS.toMillis(20_000);
+        final Retention oneWeek = new Retention(Long.MAX_VALUE, 7 * dayMs);
+        create().close();
+        for (int day = 0; day < 40; day++) {
+            final long nowMs = startMs + (day + (day >= 10 && day < correctedDay ? jumpDays : 0)) * dayMs;
+            try (FrameJournal journal = open(false)) {
+                frames.append(journal, NumberedFrames.SEGMENT_FRAMES);
+                Files.setLastModifiedTime(
+                        SegmentFiles.path(directory(), (long) day * NumberedFrames.SEGMENT_FRAMES),
+                        FileTime.fromMillis(nowMs));
+                oneWeek.apply(directory(), journal.control(), nowMs, (restarts && day >= 10 ? day - 10 : day) * dayMs);
+                final long oldestDays = day - journal.control().first() / NumberedFrames.SEGMENT_FRAMES;
+                assertTrue(
+                        oldestDays >= Math.min(day, 7) && oldestDays <= longestDays,
+                        "day=" + day + " age=" + oldestDays);
+            }
         }
     }
 

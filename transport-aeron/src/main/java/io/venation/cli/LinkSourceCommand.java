@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
 /** Implements {@code venation link source}, which sends a stream to its sinks until it is interrupted. */
 @Command(
         name = "source",
-        description = "Send a stream to any number of `venation link sink`. Another process may write to it meanwhile.",
+        description =
+                "Send a stream to up to 64 processes of `venation link sink`. Another process may write to it meanwhile.",
         footer = {"", "Example:", "  venation link source /srv/orders --listen 10.0.0.1:40914 --keep 7d"})
 final class LinkSourceCommand extends StorageCommand {
     @Parameters(

@@ -2,7 +2,6 @@ package io.venation.cli;
 
 import io.venation.frame.LatticeFrame;
 import io.venation.journal.FrameJournal;
-import io.venation.journal.SteadyClock;
 import io.venation.link.Acknowledgement;
 import io.venation.link.LinkWriter;
 import io.venation.seal.ResultCode;
@@ -16,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.SleepingIdleStrategy;
+import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -75,7 +75,7 @@ final class LinkWriteCommand extends StorageCommand {
     int run() throws IOException {
         Interruption.defer();
         if (takesOver) {
-            FrameJournal.takeOver(directory, kernels(), SteadyClock.INSTANCE);
+            FrameJournal.takeOver(directory, kernels(), SystemEpochClock.INSTANCE);
         }
         try (LinkWriter writer = LinkWriter.open(directory, kernels(), acknowledgement, keep.retention());
                 AgentRunner commit =

@@ -3,13 +3,13 @@ package io.venation.link;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.PeerStatus;
-import io.venation.journal.SteadyClock;
 import io.venation.metrics.Metric;
 import io.venation.metrics.Metrics;
 import io.venation.metrics.Samples;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.agrona.concurrent.SystemEpochClock;
 
 /**
  * Reads the metrics of a link from its journal. Unlike the Aeron counters of a source, the journal also exists at a sink.
@@ -34,7 +34,7 @@ public record LinkMetrics(Path directory) implements Metrics.Source {
                 samples.add(
                         Metric.LINK_LAG_SECONDS,
                         labels,
-                        control.ageMs(directory, durable, SteadyClock.INSTANCE.time()) / 1e3);
+                        control.ageMs(directory, durable, SystemEpochClock.INSTANCE.time()) / 1e3);
                 if (isConnected) {
                     addKnown(samples, Metric.ROUND_TRIP_SECONDS, labels, peer.roundTripNs(), 1e9);
                     addKnown(samples, Metric.LINK_LOSS_RATIO, labels, peer.lossPpm(), 1e6);

@@ -3,7 +3,6 @@ package io.venation.link;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.Retention;
-import io.venation.journal.SteadyClock;
 import io.venation.session.ClientSession;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
@@ -16,6 +15,7 @@ import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentTerminationException;
+import org.agrona.concurrent.SystemEpochClock;
 
 /**
  * Copies a journal from a {@link LinkSource}. It connects again after each failure, and continues after its last frame.
@@ -93,7 +93,7 @@ public final class LinkSink implements Agent, AutoCloseable {
         this.source = source;
         this.options = options;
         if (JournalDirectory.hasJournal(options.directory())) {
-            journal(FrameJournal.open(options.directory(), context.kernels(), SteadyClock.INSTANCE, true));
+            journal(FrameJournal.open(options.directory(), context.kernels(), SystemEpochClock.INSTANCE, true));
         }
     }
 

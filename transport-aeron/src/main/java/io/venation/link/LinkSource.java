@@ -7,7 +7,6 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
-import io.venation.journal.SteadyClock;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.session.SessionServer;
@@ -25,9 +24,10 @@ import java.util.function.Function;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentTerminationException;
+import org.agrona.concurrent.SystemEpochClock;
 
 /**
- * Sends a journal to any number of sinks. The writer of the journal can be another process. If that process has ended and
+ * Sends a journal to up to {@value JournalControl#PEER_LIMIT} sinks. The writer of the journal can be another process. If that process has ended and
  * has left frames that are not durable, the source recovers them.
  *
  * <p>One thread drives {@link #doWork()}.
@@ -160,7 +160,7 @@ public final class LinkSource implements Agent, AutoCloseable {
         checkedWritten = written;
         if (isOld && written != control.durable() && !StoreLock.isHeld(options.directory())) {
             try {
-                FrameJournal.open(options.directory(), context.kernels(), SteadyClock.INSTANCE, control.isCopy())
+                FrameJournal.open(options.directory(), context.kernels(), SystemEpochClock.INSTANCE, control.isCopy())
                         .close();
             } catch (final StoreException e) { // a new writer was faster, or it reports the same error
                 report(e.getMessage());
@@ -199,7 +199,7 @@ public final class LinkSource implements Agent, AutoCloseable {
     }
 
     long nowMs() {
-        return SteadyClock.INSTANCE.time();
+        return SystemEpochClock.INSTANCE.time();
     }
 
     void report(final String event) {

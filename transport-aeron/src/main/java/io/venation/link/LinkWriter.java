@@ -8,7 +8,6 @@ import io.venation.journal.JournalCommit;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
-import io.venation.journal.SteadyClock;
 import io.venation.receipt.Suite;
 import io.venation.seal.FrameSealer;
 import io.venation.seal.ResultCode;
@@ -20,6 +19,7 @@ import java.util.Objects;
 import java.util.UUID;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -87,14 +87,14 @@ public final class LinkWriter implements AutoCloseable {
             final SegmentHeader header = new SegmentHeader(
                     UUID.randomUUID(), Suite.DEFAULT, FrameJournal.SEGMENT_FRAMES, 0, SegmentHeader.NO_HEAD);
             try {
-                return FrameJournal.create(directory, header, kernels, SteadyClock.INSTANCE, false);
+                return FrameJournal.create(directory, header, kernels, SystemEpochClock.INSTANCE, false);
             } catch (final StoreException e) {
                 if (!JournalDirectory.hasJournal(directory)) {
                     throw e;
                 } // else a writer and a source have started together
             }
         }
-        return FrameJournal.open(directory, kernels, SteadyClock.INSTANCE, false);
+        return FrameJournal.open(directory, kernels, SystemEpochClock.INSTANCE, false);
     }
 
     /**

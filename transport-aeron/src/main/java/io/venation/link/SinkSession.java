@@ -17,7 +17,6 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.SegmentHeader;
-import io.venation.journal.SteadyClock;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.seal.FrameVerifier;
@@ -31,6 +30,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.SystemEpochClock;
 
 /**
  * Receives a journal from a source: verifies the frames, appends them, forces them to disk, and reports the durable
@@ -149,7 +149,7 @@ final class SinkSession implements SessionHandler, FrameBlockHandler {
         beatTimeNs = message.timeNs();
         if (status != null) {
             status.streaming(true); // a source that starts on this journal marks all peers as unreachable
-            status.durable(message.durable(), SteadyClock.INSTANCE.time());
+            status.durable(message.durable(), SystemEpochClock.INSTANCE.time());
         }
     }
 
@@ -206,7 +206,7 @@ final class SinkSession implements SessionHandler, FrameBlockHandler {
         }
         status = journal().control().peer(session.node() == null ? sourceName : session.node());
         status.streaming(true);
-        status.durable(next, SteadyClock.INSTANCE.time());
+        status.durable(next, SystemEpochClock.INSTANCE.time());
         sink.connected("connected to " + session.peer() + ", continuing at frame " + next);
     }
 
@@ -227,7 +227,7 @@ final class SinkSession implements SessionHandler, FrameBlockHandler {
                         reply.next(),
                         head),
                 context.kernels(),
-                SteadyClock.INSTANCE,
+                SystemEpochClock.INSTANCE,
                 true));
     }
 
