@@ -54,10 +54,11 @@ final class ImageGaps {
 
     /** Uses a measured round trip, until a repair has been measured. */
     void onRoundTrip(final long measuredNs) {
-        roundTripNs = measuredNs;
-        if (!isRepairMeasured || repairNs < measuredNs / LATE_FRACTION) {
+        // If the last round trip has set the repair time, the sender may only have paused.
+        if (!isRepairMeasured || repairNs == roundTripNs || repairNs < measuredNs / LATE_FRACTION) {
             repairNs = measuredNs;
         }
+        roundTripNs = measuredNs;
     }
 
     /**

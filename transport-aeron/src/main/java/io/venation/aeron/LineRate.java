@@ -235,11 +235,14 @@ final class LineRate {
      */
     void onArrival(final long totalBytes, final long receivedNs, final long nowNs) {
         final int newest = (reportCount - 1) & REPORTS - 1;
-        if (reportCount > 0 && receivedNs - arrivedNs[newest] <= 0) {
+        final long spanNs = Math.max(roundTripNs, SHORTEST_ROUND_NS);
+        final boolean wasSilent = nowNs - reportNs > SILENT_ROUNDS * spanNs;
+        final long laterNs = receivedNs - arrivedNs[newest];
+        // After a silence, an earlier time can also come from a receiver whose machine has restarted.
+        if (reportCount > 0 && (laterNs == 0 || laterNs < 0 && !wasSilent)) {
             return; // nothing new, or an old report that was late
         }
-        final long spanNs = Math.max(roundTripNs, SHORTEST_ROUND_NS);
-        if (nowNs - reportNs > SILENT_ROUNDS * spanNs) { // the line was cut, or the application idle: the rate stays
+        if (wasSilent) { // the line was cut, or the application idle: the rate stays
             reportCount = 0;
             sentBytes = 0;
             beginRound(nowNs);

@@ -61,6 +61,20 @@ final class ImageGapsTest {
         assertEquals(2, requests.size());
     }
 
+    /** The sender answers a measurement after it stood still for 4 s. */
+    @Test
+    void shouldForgetAPauseOfTheSender() {
+        gaps.onRoundTrip(80 * MS);
+        onData(1, 0);
+        onData(0, 81 * MS);
+        gaps.onRoundTrip(4_000 * MS);
+        gaps.onRoundTrip(80 * MS);
+        onData(3, 5_000 * MS);
+        requests.clear();
+        gaps.onTurn(5_103 * MS, this::request);
+        assertEquals(List.of(new Range(2 * MTU, 3 * MTU)), requests);
+    }
+
     /** Otherwise each later gap would be requested every few milliseconds until its repair arrives. */
     @Test
     void shouldNotTakeALateDatagramForARepair() {

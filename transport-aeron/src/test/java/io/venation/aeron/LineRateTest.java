@@ -69,6 +69,21 @@ final class LineRateTest {
         assertTrue(flow.droppedBytes - before < 0.002 * line.capacity(20_000), "dropped: " + flow.droppedBytes);
     }
 
+    /** The receiver's clock begins again at 0, and the line is faster than before. */
+    @Test
+    void shouldFollowTheLineAfterTheReceiverHasRestarted() {
+        final SimulatedLine line = new SimulatedLine(20, 40, 40, 0, 1);
+        final Flow flow = line.add(0);
+        flow.clockOffsetNs = 3_600_000 * SimulatedLine.MS;
+        line.run(3_000);
+        flow.clockOffsetNs = 0;
+        line.setRate(100);
+        line.run(5_000);
+        final long before = flow.arrivedBytes;
+        line.run(1_000);
+        assertTrue(flow.arrivedBytes - before > 0.9 * line.capacity(1_000));
+    }
+
     @Test
     void shouldContinueAtItsRateAfterACut() {
         final SimulatedLine line = new SimulatedLine(100, 40, 40, 0.001, 1);

@@ -72,6 +72,9 @@ final class SimulatedLine {
         /** If true, the application has no new data. */
         boolean isIdle;
 
+        /** The receiver's clock is ahead by this time. */
+        long clockOffsetNs;
+
         private Flow(final long pauseNs, final long waitNs) {
             this.pauseNs = pauseNs;
             this.waitNs = waitNs;
@@ -121,7 +124,7 @@ final class SimulatedLine {
             while (!line.isEmpty() && line.peek().dueNs <= nowNs) {
                 highestPosition = Math.max(highestPosition, line.remove().position + MTU);
                 arrivedBytes += MTU;
-                arrivedNs = nowNs;
+                arrivedNs = nowNs + clockOffsetNs;
             }
             if (nowNs >= nextReportNs) {
                 nextReportNs = nowNs + 10 * MS;
