@@ -34,6 +34,9 @@ final class LineLoad {
 
     private volatile boolean isQuiet;
 
+    /** Without agents of this class, threads of an application use the driver. They do not wake it, so it is never quiet. */
+    private volatile boolean hasAgents;
+
     /** Whether a thread has found work since the driver's last call of {@link #updateQuiet}. */
     private volatile boolean hasWorked;
 
@@ -74,7 +77,7 @@ final class LineLoad {
             hasWorked = false;
             workNs = nowNs;
         }
-        final boolean isQuietNow = isSilent && nowNs - workNs >= QUIET_NS;
+        final boolean isQuietNow = hasAgents && isSilent && nowNs - workNs >= QUIET_NS;
         if (isQuietNow != isQuiet) {
             isQuiet = isQuietNow;
         }
@@ -93,6 +96,7 @@ final class LineLoad {
 
     /** Returns a strategy for the agents of sessions, which wakes the driver. */
     IdleStrategy newAgentStrategy(final long usualNs) {
+        hasAgents = true;
         return new Sleep(usualNs, sleepingAgent, sleepingDriver);
     }
 

@@ -32,9 +32,10 @@ final class LineLoadTest {
     @Test
     void shouldSleepLongerOnlyWithoutFramesAndWithoutWork() {
         final LineLoad load = new LineLoad();
-        final IdleStrategy agent = load.newAgentStrategy(200_000);
         load.update(0, 0, SECOND_NS);
         load.update(2_000, 0, 2 * SECOND_NS); // heartbeats
+        assertFalse(load.updateQuiet(2 * SECOND_NS), "no agent wakes the driver");
+        final IdleStrategy agent = load.newAgentStrategy(200_000);
         assertTrue(load.updateQuiet(2 * SECOND_NS));
         assertEquals(1_000_000, load.sleepNs(200_000));
 
