@@ -46,7 +46,7 @@
     <field name="refusedDatagrams" id="10" type="uint64" description="dropped by the processes that connect to other sites"/>
     <field name="damagedAgain" id="11" type="uint64" description="the same as damagedSequence; otherwise the disk has changed one of them"/>
     <field name="requiredSites" id="12" type="uint64" description="a segment stays until it is durable at so many other sites; set by the last writer"/>
-    <field name="retentionMs" id="13" type="int64" description="time by which segments age, in ms since 1970; 0 before its first use"/>
+    <field name="retentionMs" id="13" type="int64" description="time by which segments age, in ms since 1970"/>
     <field name="retentionUptimeMs" id="14" type="int64" description="monotonic clock of the system when retentionMs was set"/>
   </sbe:message>
   <sbe:message name="PeerEntry" id="3" blockLength="512" description="state of the stream at another site, from the third page of the control file">

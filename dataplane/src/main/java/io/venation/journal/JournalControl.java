@@ -549,7 +549,7 @@ public final class JournalControl implements AutoCloseable {
         // In this order, a process that advances the time meanwhile cannot make this one count an interval twice.
         final long lastMs = get(RETENTION_OFFSET);
         final long elapsedMs = Math.max(0, uptimeMs - get(UPTIME_OFFSET));
-        final long timeMs = lastMs == 0 ? nowMs : Math.min(nowMs, Math.max(lastMs + elapsedMs, leastMs));
+        final long timeMs = Math.min(nowMs, Math.max(lastMs + elapsedMs, leastMs));
         set(UPTIME_OFFSET, uptimeMs);
         set(RETENTION_OFFSET, timeMs);
         return timeMs;

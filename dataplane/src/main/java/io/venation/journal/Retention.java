@@ -1,6 +1,7 @@
 package io.venation.journal;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -10,8 +11,8 @@ import java.util.concurrent.TimeUnit;
  * Limits the size and the age of a journal. The newest segment always stays, and so do segments that still wait for their
  * acknowledgement by other sites ({@link JournalControl#requireSites}).
  *
- * <p>A jump of the system's clock deletes no segment early. After a jump, or after the machine was off, segments stay longer by up to
- * that time, but at most about twice as long.
+ * <p>A segment ages only while its machine runs, so a jump of the system's clock deletes no segment early. Each jump, and each time
+ * for which the machine was off, can keep later segments for up to another {@code ageMs}.
  *
  * @param bytes maximum size of all segments, &gt; 0.
  * @param ageMs maximum age of a segment since its last write, in milliseconds, &gt; 0.
@@ -67,8 +68,12 @@ public record Retention(long bytes, long ageMs) {
     private static void resetFutureTimes(final Path directory, final long[] segments, final long nowMs)
             throws IOException {
         for (final long segment : segments) {
-            if (SegmentFiles.modifiedMs(directory, segment) > nowMs) {
-                Files.setLastModifiedTime(SegmentFiles.path(directory, segment), FileTime.fromMillis(nowMs));
+            try {
+                if (SegmentFiles.modifiedMs(directory, segment) > nowMs) {
+                    Files.setLastModifiedTime(SegmentFiles.path(directory, segment), FileTime.fromMillis(nowMs));
+                }
+            } catch (final FileSystemException e) {
+                // another process has deleted the segment, or it belongs to another user and stays longer
             }
         }
     }

@@ -457,7 +457,7 @@ class FrameJournalTest {
         "30, 40, true, 16",
         "-30, 12, false, 15",
         "-30, 40, true, 16",
-        "20000, 25, true, 16"
+        "20000, 25, true, 24"
     })
     void shouldDeleteNothingEarlyAfterAJumpOfTheClock(
             final long jumpDays, final int correctedDay, final boolean restarts, final int longestDays)
@@ -479,6 +479,17 @@ class FrameJournalTest {
                         oldestDays >= Math.min(day, 7) && oldestDays <= longestDays,
                         "day=" + day + " age=" + oldestDays);
             }
+        }
+    }
+
+    /** No time is recorded yet, as in a control file that a writer has replaced. */
+    @Test
+    void shouldDeleteNothingIfTheClockIsAheadAtTheFirstUse() throws Exception {
+        try (FrameJournal journal = create()) {
+            frames.append(journal, 3 * NumberedFrames.SEGMENT_FRAMES);
+            final long aheadMs = System.currentTimeMillis() + TimeUnit.DAYS.toMillis(30);
+            new Retention(Long.MAX_VALUE, TimeUnit.DAYS.toMillis(7)).apply(directory(), journal.control(), aheadMs);
+            assertEquals(0, journal.control().first());
         }
     }
 
