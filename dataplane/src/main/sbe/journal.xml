@@ -46,8 +46,10 @@
     <field name="refusedDatagrams" id="10" type="uint64" description="dropped by the processes that connect to other sites"/>
     <field name="damagedAgain" id="11" type="uint64" description="the same as damagedSequence; otherwise the disk has changed one of them"/>
     <field name="requiredSites" id="12" type="uint64" description="a segment stays until it is durable at so many other sites; set by the last writer"/>
-    <field name="retentionMs" id="13" type="int64" description="time by which segments age, in ms since 1970"/>
+    <field name="retentionMs" id="13" type="int64" description="time by which segments age, in ms since 1970; 0 before its first use"/>
     <field name="retentionUptimeMs" id="14" type="int64" description="monotonic clock of the system when retentionMs was set"/>
+    <field name="checkpointMs" id="15" type="int64" description="retentionMs at the last checkpoint"/>
+    <field name="checkpointClockMs" id="16" type="int64" description="clock of the system at the last checkpoint, in ms since 1970"/>
   </sbe:message>
   <sbe:message name="PeerEntry" id="3" blockLength="512" description="state of the stream at another site, from the third page of the control file">
     <field name="name" id="1" type="PeerName"/>

@@ -62,6 +62,9 @@ public final class JournalControl implements AutoCloseable {
     private static final int REQUIRED_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.requiredSitesEncodingOffset();
     private static final int RETENTION_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.retentionMsEncodingOffset();
     private static final int UPTIME_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.retentionUptimeMsEncodingOffset();
+    private static final int CHECKED_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.checkpointMsEncodingOffset();
+    private static final int CHECKED_CLOCK_OFFSET =
+            POSITIONS_OFFSET + JournalControlEncoder.checkpointClockMsEncodingOffset();
 
     /** From the first copy of a position to the head, and to the second copy. */
     private static final int HEAD_OFFSET = Long.BYTES;
@@ -537,19 +540,36 @@ public final class JournalControl implements AutoCloseable {
     }
 
     /**
-     * Advances the time by which segments age. It follows the system's clock, but never faster than the monotonic clock, also from one
-     * process to the next. So it does not count a jump ahead, or the time for which the machine was off.
+     * Advances the retention time, with which the times of segments are compared. It advances with the monotonic clock, also from one
+     * process to the next, and is never ahead of the system's clock. So it falls behind if that clock jumps ahead, or the machine is off.
+     *
+     * <p>A checkpoint records both times. When the retention time has advanced by {@code ageMs} since then, all segments from before the
+     * checkpoint are old enough. The retention time then catches up with the system's clock of the checkpoint.
      *
      * @param nowMs    the system's clock, ms since 1970.
      * @param uptimeMs the system's monotonic clock.
-     * @param leastMs  the time is at least this, unless the system's clock is earlier.
+     * @param oldestMs time of the oldest segment, at which the retention time begins; 0 if there is no segment.
+     * @param ageMs    for which segments must stay.
      * @return ms since 1970.
      */
-    long advanceRetention(final long nowMs, final long uptimeMs, final long leastMs) {
-        // In this order, a process that advances the time meanwhile cannot make this one count an interval twice.
+    long advanceRetention(final long nowMs, final long uptimeMs, final long oldestMs, final long ageMs) {
+        // Another process can advance the time meanwhile. With this order of reads and writes, that can only delay a
+        // deletion.
         final long lastMs = get(RETENTION_OFFSET);
         final long elapsedMs = Math.max(0, uptimeMs - get(UPTIME_OFFSET));
-        final long timeMs = Math.min(nowMs, Math.max(lastMs + elapsedMs, leastMs));
+        final long checkedClockMs = get(CHECKED_CLOCK_OFFSET);
+        final long checkedMs = get(CHECKED_OFFSET);
+        final long firstMs = oldestMs == 0 ? nowMs : oldestMs;
+        long timeMs = Math.min(nowMs, lastMs == 0 ? firstMs : lastMs + elapsedMs);
+        final boolean isCheckpointValid = lastMs != 0 && nowMs >= checkedClockMs;
+        final boolean isDue = isCheckpointValid && timeMs - checkedMs >= ageMs;
+        if (isDue) {
+            timeMs = Math.clamp(checkedClockMs + ageMs, timeMs, nowMs);
+        }
+        if (isDue || !isCheckpointValid) {
+            set(CHECKED_OFFSET, timeMs);
+            set(CHECKED_CLOCK_OFFSET, nowMs);
+        }
         set(UPTIME_OFFSET, uptimeMs);
         set(RETENTION_OFFSET, timeMs);
         return timeMs;

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
  * Limits the size and the age of a journal. The newest segment always stays, and so do segments that still wait for their
  * acknowledgement by other sites ({@link JournalControl#requireSites}).
  *
- * <p>A segment ages only while its machine runs, so a jump of the system's clock deletes no segment early. Each jump, and each time
- * for which the machine was off, can keep later segments for up to another {@code ageMs}.
+ * <p>A segment ages only while its machine runs, so a jump of the system's clock deletes no segment early. After a jump, or after the
+ * machine was off, segments stay longer for a few periods of {@code ageMs}.
  *
  * @param bytes maximum size of all segments, &gt; 0.
  * @param ageMs maximum age of a segment since its last write, in milliseconds, &gt; 0.
@@ -38,11 +38,9 @@ public record Retention(long bytes, long ageMs) {
 
     void apply(final Path directory, final JournalControl control, final long nowMs, final long uptimeMs)
             throws IOException {
-        // After a jump, the time is behind the system's clock. It catches up to the oldest segment, which then has the
-        // age 0.
         final long oldestMs =
                 SegmentFiles.modifiedMs(directory, control.header().segmentOf(control.first()));
-        final long timeMs = control.advanceRetention(nowMs, uptimeMs, oldestMs);
+        final long timeMs = control.advanceRetention(nowMs, uptimeMs, oldestMs, ageMs);
         if (equals(ALL)) {
             return;
         }
@@ -53,7 +51,7 @@ public record Retention(long bytes, long ageMs) {
         final long segmentLength = SegmentFiles.offset(control.header().segmentFrames());
         for (int i = 0; i < segments.length - 1 && segments[i + 1] <= control.deletable(); i++) {
             final Path path = SegmentFiles.path(directory, segments[i]);
-            final boolean isOld = timeMs - Files.getLastModifiedTime(path).toMillis() > ageMs;
+            final boolean isOld = timeMs - SegmentFiles.modifiedMs(directory, segments[i]) > ageMs;
             if (!isOld && (segments.length - i) * segmentLength <= bytes) {
                 break;
             }

@@ -446,18 +446,18 @@ class FrameJournalTest {
     }
 
     /**
-     * Writes a segment each day for 40 days, and keeps a week. Each day is a new command. The system's clock is wrong from the day 10 until
+     * Writes a segment each day for 60 days, and keeps a week. Each day is a new command. The system's clock is wrong from the day 10 until
      * another one, as after a wrong answer of a time server. The machine can restart on the day 10.
      */
     @ParameterizedTest
     @CsvSource({
         "0, 0, false, 7",
-        "30, 12, false, 15",
-        "30, 40, false, 15",
-        "30, 40, true, 16",
-        "-30, 12, false, 15",
-        "-30, 40, true, 16",
-        "20000, 25, true, 24"
+        "30, 12, false, 21",
+        "30, 99, false, 21",
+        "30, 99, true, 21",
+        "-30, 12, false, 21",
+        "-30, 99, true, 21",
+        "20000, 25, true, 28"
     })
     void shouldDeleteNothingEarlyAfterAJumpOfTheClock(
             final long jumpDays, final int correctedDay, final boolean restarts, final int longestDays)
@@ -465,8 +465,9 @@ class FrameJournalTest {
         final long dayMs = TimeUnit.DAYS.toMillis(1);
         final long startMs = TimeUnit.DAYS.toMillis(20_000);
         final Retention oneWeek = new Retention(Long.MAX_VALUE, 7 * dayMs);
+        final int lastJumpDay = correctedDay < 60 ? correctedDay : 10;
         create().close();
-        for (int day = 0; day < 40; day++) {
+        for (int day = 0; day < 60; day++) {
             final long nowMs = startMs + (day + (day >= 10 && day < correctedDay ? jumpDays : 0)) * dayMs;
             try (FrameJournal journal = open(false)) {
                 frames.append(journal, NumberedFrames.SEGMENT_FRAMES);
@@ -478,6 +479,7 @@ class FrameJournalTest {
                 assertTrue(
                         oldestDays >= Math.min(day, 7) && oldestDays <= longestDays,
                         "day=" + day + " age=" + oldestDays);
+                assertTrue(day < lastJumpDay + 30 || oldestDays == 7, "the delay has not ended: day=" + day);
             }
         }
     }
