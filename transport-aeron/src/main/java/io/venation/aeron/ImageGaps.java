@@ -52,10 +52,11 @@ final class ImageGaps {
         return highestPosition;
     }
 
-    /** Uses a measured round trip, until a repair has been measured. */
+    /** Records a round trip. It replaces a repair time that is not measured yet, or far too short. */
     void onRoundTrip(final long measuredNs) {
-        // If the last round trip has set the repair time, the sender may only have paused.
+        // A pause of the sender can make one round trip long. The next one replaces that value.
         if (!isRepairMeasured || repairNs == roundTripNs || repairNs < measuredNs / LATE_FRACTION) {
+            nextRequestNs -= Math.max(0, repairNs - measuredNs) * 5 / 4; // open gaps wait for the old time otherwise
             repairNs = measuredNs;
         }
         roundTripNs = measuredNs;

@@ -34,7 +34,7 @@ final class LineLoad {
 
     private volatile boolean isQuiet;
 
-    /** Without agents of this class, threads of an application use the driver. They do not wake it, so it is never quiet. */
+    /** Whether {@link #newAgentStrategy} was called. Only its agents wake the driver, so without them the process is never quiet. */
     private volatile boolean hasAgents;
 
     /** Whether a thread has found work since the driver's last call of {@link #updateQuiet}. */

@@ -68,8 +68,8 @@ final class ImageGapsTest {
         onData(1, 0);
         onData(0, 81 * MS);
         gaps.onRoundTrip(4_000 * MS);
-        gaps.onRoundTrip(80 * MS);
         onData(3, 5_000 * MS);
+        gaps.onRoundTrip(80 * MS);
         requests.clear();
         gaps.onTurn(5_103 * MS, this::request);
         assertEquals(List.of(new Range(2 * MTU, 3 * MTU)), requests);
