@@ -138,6 +138,9 @@ public final class BenchLinkCommand implements VenationCommand {
                     + " without parity and with --parity 10. The journals are in the temporary directory.")
     private Long delayBytesPerSecond;
 
+    @Option(names = "--open", description = "Measure --delay without keys.")
+    private boolean isDelayOpen;
+
     @Option(
             names = "--seconds",
             paramLabel = "N",
@@ -279,7 +282,8 @@ public final class BenchLinkCommand implements VenationCommand {
 
     private Map<String, Object> delay(final LineSettings settings, final LineTransfers transfers, final int parity)
             throws IOException, InterruptedException {
-        final LinkDelay.Result result = transfers.delay(settings, delayBytesPerSecond, delaySeconds, parity);
+        final LinkDelay.Result result =
+                transfers.delay(settings, delayBytesPerSecond, delaySeconds, parity, isDelayOpen);
         final double p50Ms = result.delays().getValueAtPercentile(50) / 1e6;
         final double p99Ms = result.delays().getValueAtPercentile(99) / 1e6;
         final double fsyncP50Ms = result.fsyncs().getValueAtPercentile(50) / 1e6;
@@ -292,6 +296,7 @@ public final class BenchLinkCommand implements VenationCommand {
         row.put("variant", "parity " + parity);
         row.putAll(settings.toMap());
         row.put("stream_mbit_per_s", delayBytesPerSecond / 125e3);
+        row.put("open", isDelayOpen);
         row.put("p50_ms", p50Ms);
         row.put("p99_ms", p99Ms);
         row.put("fsync_p50_ms", fsyncP50Ms);

@@ -221,8 +221,14 @@ final class LineTransfers {
      * @param bytesPerSecond payload.
      * @param seconds        duration.
      * @param parity         datagrams for each parity datagram, 0 for none.
+     * @param isOpen         whether both ends use {@code --open} instead of keys.
      */
-    LinkDelay.Result delay(final LineSettings settings, final long bytesPerSecond, final int seconds, final int parity)
+    LinkDelay.Result delay(
+            final LineSettings settings,
+            final long bytesPerSecond,
+            final int seconds,
+            final int parity,
+            final boolean isOpen)
             throws IOException, InterruptedException {
         final String address = Site.A.address() + ":" + PORT;
         final long framesPerSecond = Math.max(1, bytesPerSecond / LatticeFrame.LENGTH);
@@ -231,13 +237,13 @@ final class LineTransfers {
                 EmulatedLine line = line(settings, 1)) {
             final String source = disk.path().resolve("journal-a").toString();
             final String sink = disk.path().resolve("journal-b").toString();
-            final List<String> words =
-                    new ArrayList<>(List.of("link", "source", keysOption(Site.A), source, "--listen", address));
+            final List<String> words = new ArrayList<>(
+                    List.of("link", "source", isOpen ? "--open" : keysOption(Site.A), source, "--listen", address));
             if (parity > 0) {
                 words.add("--parity=" + parity);
             }
             line.startVenation(Site.A, words.toArray(String[]::new)).awaitGreeting("until interrupted");
-            line.startVenation(Site.B, "link", "sink", keysOption(Site.B), address, sink)
+            line.startVenation(Site.B, "link", "sink", isOpen ? "--open" : keysOption(Site.B), address, sink)
                     .awaitGreeting("until interrupted");
             while (!JournalDirectory.hasJournal(Path.of(sink))) {
                 Interruption.require();
