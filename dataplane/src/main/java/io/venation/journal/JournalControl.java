@@ -553,15 +553,19 @@ public final class JournalControl implements AutoCloseable {
      * @return ms since 1970.
      */
     long advanceRetention(final long nowMs, final long uptimeMs, final long oldestMs, final long ageMs) {
-        // Another process can advance the time meanwhile. With this order of reads and writes, that can only delay a
-        // deletion.
+        // Another process can advance the time meanwhile. With this order of reads and writes, the error is at most the
+        // duration of this call.
         final long lastMs = get(RETENTION_OFFSET);
         final long elapsedMs = Math.max(0, uptimeMs - get(UPTIME_OFFSET));
-        final long checkedClockMs = get(CHECKED_CLOCK_OFFSET);
+        long checkedClockMs = get(CHECKED_CLOCK_OFFSET);
         final long checkedMs = get(CHECKED_OFFSET);
         final long firstMs = oldestMs == 0 ? nowMs : oldestMs;
         long timeMs = Math.min(nowMs, lastMs == 0 ? firstMs : lastMs + elapsedMs);
         final boolean isCheckpointValid = lastMs != 0 && nowMs >= checkedClockMs;
+        if (isCheckpointValid && nowMs - timeMs < checkedClockMs - checkedMs) { // the system's clock was set back
+            checkedClockMs = checkedMs + nowMs - timeMs;
+            set(CHECKED_CLOCK_OFFSET, checkedClockMs);
+        }
         final boolean isDue = isCheckpointValid && timeMs - checkedMs >= ageMs;
         if (isDue) {
             timeMs = Math.clamp(checkedClockMs + ageMs, timeMs, nowMs);

@@ -484,6 +484,19 @@ class FrameJournalTest {
         }
     }
 
+    /** The time is 4 days behind since the day 100. A segment that gets the time 102 on the day 105 must stay until the day 112. */
+    @Test
+    void shouldNotCatchUpWithAClockThatWasSetBack() throws Exception {
+        final long dayMs = TimeUnit.DAYS.toMillis(1);
+        try (FrameJournal journal = create()) {
+            final JournalControl control = journal.control();
+            control.advanceRetention(100 * dayMs, 0, 96 * dayMs, 7 * dayMs);
+            control.advanceRetention(102 * dayMs, 5 * dayMs, 96 * dayMs, 7 * dayMs);
+            control.advanceRetention(107 * dayMs, 7 * dayMs, 96 * dayMs, 7 * dayMs);
+            assertEquals(109 * dayMs, control.advanceRetention(112 * dayMs, 12 * dayMs, 96 * dayMs, 7 * dayMs));
+        }
+    }
+
     /** No time is recorded yet, as in a control file that a writer has replaced. */
     @Test
     void shouldDeleteNothingIfTheClockIsAheadAtTheFirstUse() throws Exception {
