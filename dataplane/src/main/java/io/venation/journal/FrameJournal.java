@@ -409,10 +409,11 @@ public final class FrameJournal implements AutoCloseable {
      * Deletes the oldest segments that exceed a limit. Any thread.
      *
      * @param retention the limits.
+     * @param uptimeMs  the system's monotonic clock.
      * @throws IOException if the directory cannot be read or a file cannot be deleted.
      */
-    public void retain(final Retention retention) throws IOException {
-        retention.apply(directory, control, clock.time());
+    public void retain(final Retention retention, final long uptimeMs) throws IOException {
+        retention.apply(directory, control, clock.time(), uptimeMs);
     }
 
     /**

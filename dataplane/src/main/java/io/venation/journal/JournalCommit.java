@@ -26,7 +26,7 @@ public final class JournalCommit implements Agent {
      *
      * @param journal   to force. Close it after this agent has ended.
      * @param retention what to keep.
-     * @param clock     nanoseconds.
+     * @param clock     the system's monotonic clock, by which segments age.
      */
     public JournalCommit(final FrameJournal journal, final Retention retention, final NanoClock clock) {
         this.journal = journal;
@@ -50,7 +50,7 @@ public final class JournalCommit implements Agent {
             if (nowNs - retainedNs >= RETENTION_INTERVAL_NS) {
                 journal.control().requireInPlace(); // otherwise this fails again, and no frame becomes durable
                 retainedNs = nowNs;
-                journal.retain(retention);
+                journal.retain(retention, TimeUnit.NANOSECONDS.toMillis(nowNs));
             }
             final int work = journal.force() > 0 ? 1 : 0;
             failure = null;

@@ -30,13 +30,10 @@ public record Retention(long bytes, long ageMs) {
      * @param directory of the journal.
      * @param control   its control file.
      * @param nowMs     ms since 1970.
+     * @param uptimeMs  the system's monotonic clock, which is the same in all processes.
      * @throws IOException if the directory cannot be read or a file cannot be deleted.
      */
-    public void apply(final Path directory, final JournalControl control, final long nowMs) throws IOException {
-        apply(directory, control, nowMs, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-    }
-
-    void apply(final Path directory, final JournalControl control, final long nowMs, final long uptimeMs)
+    public void apply(final Path directory, final JournalControl control, final long nowMs, final long uptimeMs)
             throws IOException {
         final long oldestMs =
                 SegmentFiles.modifiedMs(directory, control.header().segmentOf(control.first()));

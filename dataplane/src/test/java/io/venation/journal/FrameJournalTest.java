@@ -248,7 +248,7 @@ class FrameJournalTest {
             }
         }
         try (FrameJournal journal = open(false)) {
-            journal.retain(new Retention(SegmentFiles.offset(segment), Long.MAX_VALUE));
+            journal.retain(new Retention(SegmentFiles.offset(segment), Long.MAX_VALUE), 0);
         }
         assertEquals(List.of(), JournalGap.list(directory()));
         frames.check(directory(), 3 * segment, 3 * segment + 2);
@@ -403,7 +403,7 @@ class FrameJournalTest {
                 Files.createFile(SegmentFiles.headsPath(directory(), sequence));
             }
             Files.delete(SegmentFiles.path(directory(), 0)); // as if the process was killed after this
-            journal.retain(threeSegments);
+            journal.retain(threeSegments, 0);
             assertFalse(Files.exists(SegmentFiles.headsPath(directory(), 0)));
             assertFalse(Files.exists(SegmentFiles.headsPath(directory(), 8)));
             assertTrue(Files.exists(SegmentFiles.headsPath(directory(), 16)));
@@ -439,7 +439,7 @@ class FrameJournalTest {
             journal.restart(100_000L * NumberedFrames.SEGMENT_FRAMES, new Digest(1, 2, 3, 4));
             frames.append(journal, 1);
             journal.force();
-            journal.retain(new Retention(1, Long.MAX_VALUE));
+            journal.retain(new Retention(1, Long.MAX_VALUE), 0);
             final long inAnHourMs = System.currentTimeMillis() + 3_600_000;
             assertTrue(journal.control().ageMs(directory(), 0, inAnHourMs) > 0);
         }
@@ -503,7 +503,7 @@ class FrameJournalTest {
         try (FrameJournal journal = create()) {
             frames.append(journal, 3 * NumberedFrames.SEGMENT_FRAMES);
             final long aheadMs = System.currentTimeMillis() + TimeUnit.DAYS.toMillis(30);
-            new Retention(Long.MAX_VALUE, TimeUnit.DAYS.toMillis(7)).apply(directory(), journal.control(), aheadMs);
+            new Retention(Long.MAX_VALUE, TimeUnit.DAYS.toMillis(7)).apply(directory(), journal.control(), aheadMs, 0);
             assertEquals(0, journal.control().first());
         }
     }
@@ -514,7 +514,7 @@ class FrameJournalTest {
         try (FrameJournal journal = create()) {
             frames.append(journal, 4 * NumberedFrames.SEGMENT_FRAMES);
             journal.control().first(2 * NumberedFrames.SEGMENT_FRAMES); // another process is deleting two segments
-            journal.retain(new Retention(3 * SegmentFiles.offset(NumberedFrames.SEGMENT_FRAMES), Long.MAX_VALUE));
+            journal.retain(new Retention(3 * SegmentFiles.offset(NumberedFrames.SEGMENT_FRAMES), Long.MAX_VALUE), 0);
             assertEquals(2 * NumberedFrames.SEGMENT_FRAMES, journal.control().first());
         }
     }

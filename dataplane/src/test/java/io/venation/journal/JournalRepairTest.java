@@ -132,7 +132,7 @@ final class JournalRepairTest {
         try (JournalControl control = JournalControl.open(damaged)) {
             final Retention threeSegments =
                     new Retention(3 * SegmentFiles.offset(NumberedFrames.SEGMENT_FRAMES), Long.MAX_VALUE);
-            threeSegments.apply(damaged, control, System.currentTimeMillis());
+            threeSegments.apply(damaged, control, System.currentTimeMillis(), 0);
             assertEquals(first, control.first());
         }
         damage(2, 40);

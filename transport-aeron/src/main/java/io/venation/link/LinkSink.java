@@ -119,7 +119,7 @@ public final class LinkSink implements Agent, AutoCloseable {
         if (journal != null && nowNs - retainedNs >= RETENTION_NS) {
             retainedNs = nowNs;
             LinkSource.requireInPlace(journal.control());
-            journal.retain(options.retention());
+            journal.retain(options.retention(), TimeUnit.NANOSECONDS.toMillis(nowNs));
         }
         final int signed = signer == null ? 0 : signer.doWork();
         if (journal != null) {

@@ -124,7 +124,7 @@ public final class LinkSource implements Agent, AutoCloseable {
             requireInPlace(control);
             refused.record(context.aeron(), control);
             recover();
-            options.retention().apply(options.directory(), control, nowMs());
+            options.retention().apply(options.directory(), control, nowMs(), TimeUnit.NANOSECONDS.toMillis(nowNs));
             updateCounters();
         }
         return work;
