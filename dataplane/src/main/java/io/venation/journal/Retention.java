@@ -59,7 +59,7 @@ public record Retention(long bytes, long ageMs) {
         JournalGap.delete(directory, 0, control.first());
     }
 
-    /** Lets segments age from now on if they were written before the clock was set back. They would otherwise stay until their time. */
+    /** Lets segments age from now on if they were written before the clock was set back. Their times are in the future. */
     private static void resetFutureTimes(final Path directory, final long[] segments, final long nowMs)
             throws IOException {
         for (final long segment : segments) {

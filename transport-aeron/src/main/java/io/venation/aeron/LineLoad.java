@@ -26,7 +26,7 @@ final class LineLoad {
     /** 1 Gbit/s fills half of a socket buffer of the default size in a millisecond. */
     private static final double HIGHEST_RATE = 0.125;
 
-    /** Heartbeats and status messages stay below 160 kbit/s, in bytes per nanosecond. One full frame in a period is above it. */
+    /** 160 kbit/s, in bytes per nanosecond. The heartbeats of a few streams stay below it. One full frame in a period is above it. */
     private static final double SILENT_RATE = 0.000_02;
 
     /** The answer to a message, or the end of an fsync, often comes within this time. */
