@@ -219,7 +219,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             super.send(message, length, transportIndex, address);
             return;
         }
-        final ByteBuffer encrypted = cipher.encrypt(message, PeerAddress.peer(address));
+        final ByteBuffer encrypted = cipher.encryptAnswer(message, address);
         if (encrypted != null) {
             super.send(encrypted, length + DatagramLayout.OVERHEAD, transportIndex, address);
         }
@@ -231,7 +231,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             return super.sendTo(message, address);
         }
         final int length = message.remaining();
-        final ByteBuffer encrypted = cipher.encrypt(message, PeerAddress.peer(address));
+        final ByteBuffer encrypted = cipher.encryptAnswer(message, address);
         if (encrypted == null) {
             return length; // without keys, the message is lost
         }

@@ -73,6 +73,17 @@ public final class DatagramCipher {
     }
 
     /**
+     * Encrypts an answer to the source of a stream.
+     *
+     * @param message as for {@link #encrypt}.
+     * @param source  from {@link #receive} or {@link #source}.
+     * @return as for {@link #encrypt}.
+     */
+    public ByteBuffer encryptAnswer(final ByteBuffer message, final InetSocketAddress source) {
+        return encrypt(message, keys.current(PeerAddress.peer(source)));
+    }
+
+    /**
      * Receives a datagram from the socket and decrypts it. Datagrams that fail are dropped and counted.
      *
      * @param buffer receives the datagram. Its position is the length then.

@@ -92,6 +92,16 @@ public final class DatagramKeys {
     }
 
     /**
+     * Returns the peer for the answers to a stream. Between nodes, a stream outlives the connection under whose keys it has begun.
+     *
+     * @param first has begun the stream, or null.
+     * @return null if there is none.
+     */
+    DatagramPeer current(final DatagramPeer first) {
+        return isForNodes && first != null ? nodes.get(first.node()) : first;
+    }
+
+    /**
      * Lets this process send datagrams to itself.
      *
      * @param node name of this node.
