@@ -7,7 +7,6 @@ import io.venation.codec.cluster.MessageHeaderDecoder;
 import io.venation.codec.cluster.PrepareDecoder;
 import io.venation.ledger.Answer;
 import io.venation.ledger.Epoch;
-import io.venation.ledger.LedgerNode;
 import io.venation.receipt.Digest;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -21,29 +20,43 @@ final class ClusterClient implements EgressListener, AutoCloseable {
     /** The cluster ends a session that is silent for 10 s. */
     private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /**
+     * Longest wait for an answer. It is enough for an election. A leader that has just started ends all sessions without a message, and
+     * Aeron's client needs 14 s to notice that.
+     */
+    static final long ANSWER_NS = 2 * EpochMember.SILENCE_NS;
+
     private final Supplier<AeronCluster.Context> contexts;
-    private final LedgerNode node;
+    private final Runnable onLeader;
+    private final Consumer<Answer> onAnswer;
     private final Consumer<Epoch> onPlanned;
     private final NanoClock clock;
     private AeronCluster.AsyncConnect attempt;
     private AeronCluster cluster;
     private long keptNs;
+    /** Whether this client has offered an entry since the last message of the leader, and when it has offered the first one. */
+    private boolean isWaiting;
+
+    private long offeredNs;
 
     /**
      * Creates a client that does not connect yet.
      *
      * @param contexts  returns new settings for each connection.
-     * @param node      receives the answers.
+     * @param onLeader  runs after each connection to a leader.
+     * @param onAnswer  receives the answers.
      * @param onPlanned receives the next epoch when the members plan it.
      * @param clock     for messages that keep the connection.
      */
     ClusterClient(
             final Supplier<AeronCluster.Context> contexts,
-            final LedgerNode node,
+            final Runnable onLeader,
+            final Consumer<Answer> onAnswer,
             final Consumer<Epoch> onPlanned,
             final NanoClock clock) {
         this.contexts = contexts;
-        this.node = node;
+        this.onLeader = onLeader;
+        this.onAnswer = onAnswer;
         this.onPlanned = onPlanned;
         this.clock = clock;
     }
@@ -58,7 +71,14 @@ final class ClusterClient implements EgressListener, AutoCloseable {
     }
 
     boolean offer(final DirectBuffer entry, final int length) {
-        return isConnected() && cluster.offer(entry, 0, length) > 0;
+        if (!isConnected()) {
+            return false;
+        }
+        if (!isWaiting) {
+            isWaiting = true;
+            offeredNs = clock.nanoTime();
+        }
+        return cluster.offer(entry, 0, length) > 0;
     }
 
     /** Connects, or receives answers. */
@@ -67,7 +87,9 @@ final class ClusterClient implements EgressListener, AutoCloseable {
             if (isConnected()) {
                 cluster.pollEgress();
                 final long nowNs = clock.nanoTime();
-                if (nowNs - keptNs >= KEEP_ALIVE_NS && cluster.sendKeepAlive()) {
+                if (isWaiting && nowNs - offeredNs >= ANSWER_NS) {
+                    close();
+                } else if (nowNs - keptNs >= KEEP_ALIVE_NS && cluster.sendKeepAlive()) {
                     keptNs = nowNs;
                 }
             } else {
@@ -85,7 +107,8 @@ final class ClusterClient implements EgressListener, AutoCloseable {
         cluster = attempt.poll();
         if (cluster != null) {
             attempt = null;
-            node.reconnect();
+            isWaiting = false;
+            onLeader.run();
         }
     }
 
@@ -97,6 +120,7 @@ final class ClusterClient implements EgressListener, AutoCloseable {
             final int offset,
             final int length,
             final Header header) {
+        isWaiting = false;
         final MessageHeaderDecoder message = new MessageHeaderDecoder().wrap(buffer, offset);
         if (message.schemaId() == MessageHeaderDecoder.SCHEMA_ID) {
             final PrepareDecoder prepare = new PrepareDecoder().wrapAndApplyHeader(buffer, offset, message);
@@ -104,14 +128,15 @@ final class ClusterClient implements EgressListener, AutoCloseable {
             prepare.getEpoch(epoch, 0, epoch.length);
             onPlanned.accept(Epoch.parse(epoch));
         } else {
-            node.onAnswer(Answer.decode(buffer, offset, length));
+            onAnswer.accept(Answer.decode(buffer, offset, length));
         }
     }
 
     @Override
     public void onNewLeader(
             final long sessionId, final long termId, final int leaderId, final String ingressEndpoints) {
-        node.reconnect();
+        isWaiting = false;
+        onLeader.run();
     }
 
     @Override

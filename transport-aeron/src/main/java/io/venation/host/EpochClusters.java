@@ -430,7 +430,8 @@ final class EpochClusters implements Clusters {
                     new ClusterClient(
                             () -> EpochMember.client(site.node(), site.streams(), epoch)
                                     .aeron(site.aeron()),
-                            node.get(),
+                            node.get()::reconnect,
+                            node.get()::onAnswer,
                             this::onPlanned,
                             clock));
         }

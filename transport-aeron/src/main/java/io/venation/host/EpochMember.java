@@ -31,6 +31,9 @@ import org.agrona.concurrent.EpochClock;
  * same time, so everything that they do not share has a number from {@link ClusterStreams}.
  */
 final class EpochMember implements AutoCloseable {
+    /** The members elect another leader if theirs is silent for so long. */
+    static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(2);
+
     private static final String LOG_PREFIX = "epoch-";
 
     private static final String IPC = "aeron:ipc?term-length=64k";
@@ -38,7 +41,6 @@ final class EpochMember implements AutoCloseable {
     private static final String MESSAGE_TERM_LENGTH = "128k";
 
     private static final long HEARTBEAT_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long CANVASS_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long ELECTION_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long ELECTION_STATUS_NS = TimeUnit.MILLISECONDS.toNanos(20);

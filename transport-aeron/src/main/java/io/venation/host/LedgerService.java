@@ -31,7 +31,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  * applies the entries, and the thread of the service waits for it.
  */
 final class LedgerService implements ClusteredService {
-    private static final int TIMER_ID = 1;
     private static final long LONGEST_TIMER_MS = 1_000;
     /** Time for a client to receive earlier answers. */
     private static final long OFFER_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -44,8 +43,13 @@ final class LedgerService implements ClusteredService {
     private final int answerStreamId;
     private final UnsafeBuffer output = new UnsafeBuffer(new byte[Answer.LENGTH_LIMIT]);
     private Cluster cluster;
-    /** When the timer ends, or {@link Long#MAX_VALUE} if there is none. */
+    /** When the latest timer ends, or {@link Long#MAX_VALUE} if it has ended. */
     private long timerMs = Long.MAX_VALUE;
+    /**
+     * Id of the latest timer. Each one has its own. If a timer is moved while it ends, the log contains two events for it. A follower
+     * then sees one event too many, and Aeron ignores its next timer with this id, also after it has become the leader.
+     */
+    private long timerId;
     /** When the ledger needs a timer, and the epoch that it plans, after the last entry. */
     private long neededTimerMs;
 
@@ -175,7 +179,9 @@ final class LedgerService implements ClusteredService {
             }
             return true;
         });
-        timerMs = Long.MAX_VALUE;
+        if (correlationId == timerId) {
+            timerMs = Long.MAX_VALUE;
+        }
         planTimer(timeMs);
     }
 
@@ -183,7 +189,8 @@ final class LedgerService implements ClusteredService {
     private void planTimer(final long timeMs) {
         if (neededTimerMs < timerMs) {
             timerMs = Math.min(neededTimerMs, timeMs + LONGEST_TIMER_MS);
-            while (!cluster.scheduleTimer(TIMER_ID, timerMs)) {
+            timerId++;
+            while (!cluster.scheduleTimer(timerId, timerMs)) {
                 cluster.idleStrategy().idle();
             }
         }

@@ -11,7 +11,11 @@ import io.aeron.archive.client.AeronArchive;
 import io.aeron.cluster.ClusterTool;
 import io.aeron.cluster.ElectionState;
 import io.aeron.cluster.RecordingLog;
+import io.aeron.cluster.codecs.MessageHeaderDecoder;
+import io.aeron.cluster.codecs.TimerEventDecoder;
 import io.aeron.cluster.service.ClusterMarkFile;
+import io.aeron.logbuffer.FrameDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
 import io.venation.aeron.FreePort;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerState;
@@ -37,10 +41,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 import org.agrona.concurrent.status.CountersReader;
@@ -248,9 +255,7 @@ final class ClusterLedgerTest {
         final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
         put(node, "blue", true);
         final Path log = folder.resolve("a/ledger/epoch-1-0");
-        final Path marks = Path.of(Files.readString(log.resolve(ClusterMarkFile.LINK_FILENAME)));
-        final String driver = marks.getParent().resolveSibling("aeron").toString();
-        try (Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver));
+        try (Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driverDirectory()));
                 AeronArchive archive = AeronArchive.connect(new AeronArchive.Context()
                         .aeron(aeron)
                         .controlRequestChannel(IPC)
@@ -272,6 +277,91 @@ final class ClusterLedgerTest {
         assertArrayEquals(
                 CONDITION_FAILED,
                 submit(node, "blue", false).get(60, TimeUnit.SECONDS).result());
+    }
+
+    /** The member ignores the entries of a client that listens on another stream. So the session works, but brings no answer. */
+    @Test
+    void shouldConnectAgainIfTheLeaderDoesNotAnswer() throws Exception {
+        final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
+        put(node, "blue", false);
+        final Epoch epoch = node.ledger().epoch();
+        final CachedNanoClock clock = new CachedNanoClock();
+        final AtomicInteger connectionCount = new AtomicInteger();
+        try (Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driverDirectory()));
+                ClusterClient client = new ClusterClient(
+                        () -> EpochMember.client(node.id().name(), ClusterStreams.MAIN, epoch)
+                                .egressStreamId(ClusterStreams.MAIN.id(ClusterStreams.Stream.EGRESS, epoch) + 1)
+                                .aeron(aeron),
+                        connectionCount::incrementAndGet,
+                        answer -> errors.add(new AssertionError(answer)),
+                        planned -> {},
+                        clock)) {
+            awaitConnection(client);
+            clock.advance(ClusterClient.ANSWER_NS);
+            client.poll();
+            assertTrue(client.isConnected(), "it expects no answer");
+
+            client.offer(new UnsafeBuffer(new byte[1]), 1);
+            clock.advance(ClusterClient.ANSWER_NS - 1);
+            client.offer(new UnsafeBuffer(new byte[1]), 1);
+            client.poll();
+            assertTrue(client.isConnected());
+            clock.advance(1);
+            client.poll();
+            assertFalse(client.isConnected());
+
+            awaitConnection(client);
+            client.poll();
+            assertTrue(client.isConnected());
+            assertEquals(2, connectionCount.get());
+        }
+    }
+
+    /** If two timers have the same id, a follower can ignore one of them. As the leader, it would then not sign the last commands. */
+    @Test
+    void shouldGiveEachTimerItsOwnId() throws Exception {
+        final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
+        List<Long> ids = List.of();
+        for (int i = 0; ids.size() < 3; i++) {
+            put(node, "late " + i, false); // needs a timer in a second
+            put(node, "soon " + i, true);
+            ids = timerIds(folder.resolve("a/ledger/archive/0-0.rec"));
+        }
+        assertEquals(ids.stream().distinct().toList(), ids);
+    }
+
+    private static List<Long> timerIds(final Path log) throws IOException {
+        final UnsafeBuffer frames = new UnsafeBuffer(Files.readAllBytes(log));
+        final MessageHeaderDecoder header = new MessageHeaderDecoder();
+        final List<Long> ids = new ArrayList<>();
+        for (int offset = 0;
+                offset < frames.capacity() && FrameDescriptor.frameLength(frames, offset) > 0;
+                offset += BitUtil.align(FrameDescriptor.frameLength(frames, offset), FrameDescriptor.FRAME_ALIGNMENT)) {
+            final int start = offset + DataHeaderFlyweight.HEADER_LENGTH;
+            if (FrameDescriptor.frameFlags(frames, offset) == FrameDescriptor.UNFRAGMENTED
+                    && header.wrap(frames, start).templateId() == TimerEventDecoder.TEMPLATE_ID) {
+                ids.add(new TimerEventDecoder()
+                        .wrapAndApplyHeader(frames, start, header)
+                        .correlationId());
+            }
+        }
+        return ids;
+    }
+
+    private static void awaitConnection(final ClusterClient client) throws InterruptedException {
+        while (!client.isConnected()) {
+            client.poll();
+            Thread.sleep(1);
+        }
+    }
+
+    /** Returns the directory of the media driver of node a. */
+    private String driverDirectory() throws IOException {
+        final Path link = folder.resolve("a/ledger/epoch-1-0").resolve(ClusterMarkFile.LINK_FILENAME);
+        return Path.of(Files.readString(link))
+                .getParent()
+                .resolveSibling("aeron")
+                .toString();
     }
 
     private static AtomicCounter counter(final CountersReader counters, final int typeId) {
