@@ -217,10 +217,20 @@ public final class KeyDirectory {
     public String refusal(final String name, final Permission.Kind kind, final String object) {
         final TrustedNodes trusted = trustedOrNone();
         final TrustedNode node = trusted.find(name);
-        if (node == null) {
-            return trusted.removal(name);
-        }
-        return node.allows(kind, object) ? null : node.refusal(kind, object) + option();
+        return node == null ? trusted.removal(name) : refusal(node, kind, object);
+    }
+
+    /**
+     * Returns why a node may not continue a request that was allowed. If the list lacks the node, its connection ends instead.
+     *
+     * @param name   of the node.
+     * @param kind   of the request.
+     * @param object as in {@link Permission}.
+     * @return one line for the user of this node, or null unless the list contains the node without the permission.
+     */
+    public String withdrawal(final String name, final Permission.Kind kind, final String object) {
+        final TrustedNode node = trustedOrNone().find(name);
+        return node == null ? null : refusal(node, kind, object);
     }
 
     /**
@@ -232,8 +242,11 @@ public final class KeyDirectory {
      */
     public String refusal(final NodeId id, final Permission.Kind kind) {
         final TrustedNode known = trustedOrNone().find(id);
-        final TrustedNode node = known == null ? TrustedNode.unnamed(id, List.of(), "") : known;
-        return node.allows(kind, "") ? null : node.refusal(kind, "") + option();
+        return refusal(known == null ? TrustedNode.unnamed(id, List.of(), "") : known, kind, "");
+    }
+
+    private String refusal(final TrustedNode node, final Permission.Kind kind, final String object) {
+        return node.allows(kind, object) ? null : node.refusal(kind, object) + option();
     }
 
     /** Returns the list for a check of open connections. It is empty if the file cannot be read. */

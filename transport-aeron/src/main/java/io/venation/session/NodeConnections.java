@@ -6,7 +6,6 @@ import io.venation.aeron.LineOptions;
 import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramPeer;
 import io.venation.security.KeyDirectory;
-import io.venation.security.Permission;
 import io.venation.security.SecureClient;
 import io.venation.security.SecureListener;
 import java.io.IOException;
@@ -181,11 +180,6 @@ public final class NodeConnections implements AutoCloseable {
     /** Returns the key of this node and the trusted nodes. */
     public KeyDirectory keys() {
         return keys;
-    }
-
-    /** Returns why a node may not make a request, or null if it may. */
-    String refusal(final String node, final Permission.Kind kind, final String object) {
-        return keys.refusal(node, kind, object);
     }
 
     /** Ends all connections to listeners. */

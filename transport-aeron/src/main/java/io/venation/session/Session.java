@@ -35,13 +35,18 @@ import org.agrona.DirectBuffer;
  *     Close                           ─────►
  * </pre>
  *
- * <p>One thread drives {@link #doWork()}, which allocates nothing between messages.
+ * <p>One thread drives {@link #doWork()}, which allocates nothing between messages, except for the check of a permission once a second.
  */
 public abstract sealed class Session implements ControlReader.Consumer permits ClientSession, ServerSession {
     /** Limit of each step of the handshake at a server, and of the time to read a failure. */
     static final long HANDSHAKE_NS = TimeUnit.SECONDS.toNanos(5);
 
     private static final int POLL_LIMIT = 16;
+    /** Time between two checks that the peer still has its permission. */
+    private static final long PERMISSION_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** What the peer has requested, see {@link #requireAllowed}. */
+    private record Request(Permission.Kind kind, String object) {}
 
     private enum State {
         CONNECT,
@@ -73,7 +78,10 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     private SessionException unreported;
 
     private boolean isEndedByPeer;
-    private boolean isAllowed;
+    /** Null before the request is allowed. */
+    private Request allowed;
+
+    private long allowedNs;
     private boolean isAbandoned;
 
     Session(
@@ -124,19 +132,32 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
 
     /**
      * Ends the session if the node at the other end may not make a request. If the session is open to everyone, every
-     * request is allowed.
+     * request is allowed. The session repeats the check once a second, so it also ends if the node loses the permission.
      *
      * @param kind   of the request.
      * @param object as in {@link Permission}.
      * @throws SessionException with the reason for the user of this end. The peer does not receive the reason.
      */
     public final void requireAllowed(final Permission.Kind kind, final String object) {
-        final String refusal = connection == null ? null : context.nodes().refusal(node(), kind, object);
+        if (connection != null) {
+            requireNo(context.nodes().keys().refusal(node(), kind, object));
+        }
+        allowed = new Request(kind, object);
+        allowedNs = context.clock().nanoTime();
+    }
+
+    private void requireStillAllowed() {
+        if (allowed != null && context.clock().nanoTime() - allowedNs >= PERMISSION_NS) {
+            allowedNs = context.clock().nanoTime();
+            requireNo(context.nodes().keys().withdrawal(node(), allowed.kind, allowed.object));
+        }
+    }
+
+    private static void requireNo(final String refusal) {
         if (refusal != null) {
             throw new SessionException(
                     FailureCode.FAILED, refusal, "not allowed. The output there names the missing permission");
         }
-        isAllowed = true;
     }
 
     /** Returns whether both ends are in one process or use the same driver. */
@@ -162,6 +183,7 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
         try {
             if (connection != null) {
                 connection.requireNoFailure();
+                requireStillAllowed();
             }
             return state == State.OPEN ? work() : connect();
         } catch (final SessionException e) {
@@ -384,7 +406,7 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
             return;
         }
         state = State.ENDED;
-        isAbandoned = isAllowed && !isEndedByPeer && failure != null && failure.code() == FailureCode.INTERRUPTED;
+        isAbandoned = allowed != null && !isEndedByPeer && failure != null && failure.code() == FailureCode.INTERRUPTED;
         progressed();
         handler.release();
         unreported = isEndedByPeer ? null : failure;

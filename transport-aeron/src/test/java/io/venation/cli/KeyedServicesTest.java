@@ -175,6 +175,10 @@ final class KeyedServicesTest {
                 source.waitFor(() -> source.err().contains(remedy));
                 server.trust("guest", guest, "--allow", "read:orders");
                 sink.waitFor(() -> sink.err().contains("connected to"));
+
+                final int sinkLength = sink.err().lastIndexOf("connected to");
+                server.trust("guest", guest, "--allow", "store-read"); // ends the running session
+                sink.waitFor(() -> sink.err().indexOf("not allowed", sinkLength) > 0);
                 sink.interrupt();
             }
             source.interrupt();
