@@ -19,8 +19,8 @@ record CommandRun(int exitCode, byte[] outBytes, String err) {
         final ByteArrayOutputStream err = new ByteArrayOutputStream();
         final int exitCode =
                 VenationMain.run(args, new Console(Channels.newChannel(new ByteArrayInputStream(input)), out, err));
-        Secrets.requireNone(out.toByteArray());
-        Secrets.requireNone(err.toByteArray());
+        Secrets.search(out.toByteArray());
+        Secrets.search(err.toByteArray());
         return new CommandRun(exitCode, out.toByteArray(), RawText.decode(err.toByteArray()));
     }
 

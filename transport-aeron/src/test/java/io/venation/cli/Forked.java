@@ -154,7 +154,7 @@ public final class Forked implements AutoCloseable {
         process.descendants().forEach(ProcessHandle::destroyForcibly); // a terminal's command outlives the terminal
         process.destroyForcibly().onExit().join();
         for (final Path output : List.of(out, err)) {
-            Secrets.requireNone(Files.readAllBytes(output));
+            Secrets.search(Files.readAllBytes(output));
             Files.delete(output);
         }
     }

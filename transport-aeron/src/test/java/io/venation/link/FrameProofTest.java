@@ -87,7 +87,7 @@ final class FrameProofTest {
         try (JournalControl control = JournalControl.open(directory);
                 HeadSigner signer = new HeadSigner(keys, kernels, clock, directory, control, log::add, Runnable::run)) {
             for (int second = 0; second < 2; second++) { // the signer continues after a gap in the next second
-                clock.update(clock.nanoTime() + 2_000_000_000L);
+                clock.advance(1_000_000_000L);
                 while (signer.doWork() > 0) {
                     // each turn reads a part of the journal
                 }

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.bouncycastle.crypto.digests.Blake3Digest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +54,15 @@ class KeyDirectoryTest {
         assertEquals(id, NodeId.parse(id.toString()));
         assertEquals("rwx------", mode(path));
         assertEquals("rw-------", mode(path.resolve("key.p12")));
+    }
+
+    @Test
+    void shouldUseTheHashOfThePublicKeyAsId() throws IOException {
+        final Blake3Digest oracle = new Blake3Digest();
+        final byte[] hash = new byte[NodeId.LENGTH];
+        oracle.update(keys.key().publicKey(), 0, keys.key().publicKey().length);
+        oracle.doFinal(hash, 0);
+        assertArrayEquals(hash, keys.key().id().bytes());
     }
 
     @ParameterizedTest

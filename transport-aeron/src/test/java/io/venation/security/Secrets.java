@@ -5,19 +5,31 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Searches the output of each test class, and of the commands that it runs, for the keys and passwords that the class has
- * {@linkplain #add added}. JUnit loads this extension for all classes.
+ * Searches the output of each test class, and of the commands that it runs, for secrets: the keys in the temporary directories of its
+ * tests, and the keys and passwords that it has {@linkplain #add added}. JUnit loads this extension for all classes.
  */
-public final class Secrets implements AfterAllCallback {
+public final class Secrets implements AfterEachCallback, AfterAllCallback {
+    /** Levels of directories in which keys are found. */
+    private static final int DEPTH_LIMIT = 5;
+    /** Bytes of the output of a command that are searched again at the end, when all keys are known. Longer outputs are files. */
+    private static final int KEPT_LIMIT = 1 << 20;
     /** Bytes that Base64 encodes together. */
     private static final int BASE64_GROUP = 3;
 
@@ -67,12 +79,57 @@ public final class Secrets implements AfterAllCallback {
 
     /** Adds the private key of a node. */
     public static void add(final KeyDirectory keys) throws IOException {
-        final byte[] encoded = keys.key().privateKey().getEncoded();
+        add(keys.key());
+    }
+
+    private static void add(final NodeKey key) {
+        final byte[] encoded = key.privateKey().getEncoded();
         add(Arrays.copyOfRange(encoded, encoded.length - 32, encoded.length));
     }
 
+    /** Searches the output of a command, now and at the end of the class. */
+    public static void search(final byte[] output) {
+        requireNone(output);
+        OUTPUT.write(output, 0, Math.min(output.length, KEPT_LIMIT));
+    }
+
+    /** Adds the keys below a directory, unless they are damaged or have a password. */
+    static void addKeysIn(final Path folder) throws IOException {
+        Files.walkFileTree(folder, Set.of(), DEPTH_LIMIT, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(final Path file, final BasicFileAttributes attributes) {
+                if (attributes.isRegularFile() && file.endsWith("key.p12")) {
+                    try {
+                        add(NodeKey.read(Files.readAllBytes(file), new char[0]));
+                    } catch (final IOException e) {
+                        // the test must add this key itself
+                    }
+                }
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(final Path file, final IOException e) {
+                return FileVisitResult.CONTINUE; // a test has taken the permission, or a process has deleted the file
+            }
+
+            @Override
+            public FileVisitResult postVisitDirectory(final Path directory, final IOException e) {
+                return FileVisitResult.CONTINUE;
+            }
+        });
+    }
+
+    @Override
+    public void afterEach(final ExtensionContext context) throws IOException {
+        for (final Path folder : AnnotationSupport.findAnnotatedFieldValues(
+                context.getRequiredTestInstance(), TempDir.class, Path.class)) {
+            addKeysIn(folder);
+        }
+    }
+
     /** Fails if an output contains a secret. */
-    public static void requireNone(final byte[] output) {
+    static void requireNone(final byte[] output) {
         if (!FORMS.isEmpty()) {
             final String text = new String(output, StandardCharsets.ISO_8859_1);
             if (FORMS.stream().anyMatch(text::contains)) {

@@ -2,11 +2,14 @@ package io.venation.security;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The search itself must find secrets. */
 final class SecretsTest {
@@ -25,6 +28,17 @@ final class SecretsTest {
             output[before + 16]++;
             Secrets.requireNone(output);
         }
+    }
+
+    @Test
+    void shouldFindAKeyThatNoTestHasAdded(@TempDir final Path folder) throws IOException {
+        final byte[] key = new KeyDirectory(folder.resolve("a/keys"), new char[0])
+                .key()
+                .privateKey()
+                .getEncoded();
+        Secrets.requireNone(key);
+        Secrets.addKeysIn(folder);
+        assertFound(key);
     }
 
     private static void assertFound(final byte[] output) {
