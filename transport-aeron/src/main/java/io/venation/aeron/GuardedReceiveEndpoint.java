@@ -318,8 +318,9 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             return refuse(source, "the frames of a datagram do not add up");
         }
         if (newLength == 0) {
-            if (line != null) {
-                line.onData(termId, termOffset, length, clock.nanoTime());
+            if (line != null) { // only the first frame is known to have arrived, so the line must request the others
+                final int firstLength = BitUtil.align(header.frameLength(), FrameDescriptor.FRAME_ALIGNMENT);
+                line.onData(termId, termOffset, firstLength, clock.nanoTime());
             }
             // This data arrived before. As a heartbeat, the datagram still shows that the sender is alive.
             header.frameLength(0).flags((short) 0);

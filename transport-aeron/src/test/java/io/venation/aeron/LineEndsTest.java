@@ -105,6 +105,29 @@ final class LineEndsTest {
         }
     }
 
+    /** A repair can combine frames that the sender has first sent one by one. The receiver drops it if its first frame has arrived. */
+    @Test
+    void shouldRequestTheNewFramesOfADroppedRepair() throws Exception {
+        final InetSocketAddress target = new InetSocketAddress("127.0.0.1", FreePort.find());
+        final int length = 2 * HEADER_LENGTH;
+        try (Subscription subscription =
+                        driver.aeron().addSubscription("aeron:udp?endpoint=127.0.0.1:" + target.getPort(), 6);
+                HostileSender sender = new HostileSender("127.0.0.1", target, 6)) {
+            sender.setup();
+            sender.receive(HeaderFlyweight.HDR_TYPE_SM);
+            Turns.until(subscription::isConnected);
+            sender.header(0, HeaderFlyweight.HDR_TYPE_DATA, length, 0);
+            sender.send(length);
+            sender.header(length, HeaderFlyweight.HDR_TYPE_DATA, length, length);
+            sender.send(2 * length);
+            sender.header(0, HeaderFlyweight.HDR_TYPE_DATA, length, 3 * length);
+            sender.send(length);
+
+            final NakFlyweight request = new NakFlyweight(sender.receive(HeaderFlyweight.HDR_TYPE_NAK));
+            assertEquals(List.of(length, 2 * length), List.of(request.termOffset(), request.length()));
+        }
+    }
+
     /** The socket buffer has less than this window, and Aeron itself would request only the first gap. */
     @Test
     void shouldOpenHalfATermAndRequestAllGaps() throws Exception {
