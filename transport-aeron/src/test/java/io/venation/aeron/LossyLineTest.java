@@ -1,9 +1,13 @@
 package io.venation.aeron;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.ChannelUri;
+import io.aeron.FragmentAssembler;
+import io.aeron.Publication;
+import io.aeron.Subscription;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.protocol.HeaderFlyweight;
 import io.venation.frame.LatticeFrame;
@@ -16,6 +20,7 @@ import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -23,10 +28,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Loses, duplicates and reorders datagrams. The driver repairs the stream, and the guard must not prevent that. */
 final class LossyLineTest {
     private static final int FRAME_COUNT = 3_000;
+    private static final int MESSAGE_COUNT = 5_000;
     private static final long SEED = 5;
 
     @AfterEach
@@ -77,6 +84,47 @@ final class LossyLineTest {
                     return count[0] == FRAME_COUNT;
                 });
             }
+        }
+    }
+
+    /**
+     * The streams of control messages and ledgers have short terms, and messages of any length. So a repair can have other borders than the
+     * first datagram, and a datagram can end with padding.
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4})
+    void shouldDeliverMessagesOfAnyLength(final int parity) throws Exception {
+        System.setProperty(LineOptions.LOOPBACK_PROPERTY, "true");
+        System.setProperty(LineOptions.PARITY_PROPERTY, Integer.toString(parity));
+        final int port = FreePort.find();
+        try (EmbeddedDriver driver = EmbeddedDriver.launch();
+                Line line = new Line(port)) {
+            final Subscription subscription = driver.aeron().addSubscription("aeron:udp?endpoint=127.0.0.1:" + port, 1);
+            final Publication publication = driver.aeron()
+                    .addExclusivePublication("aeron:udp?mtu=1440|term-length=64k|endpoint=127.0.0.1:" + line.port(), 1);
+            final Random random = new Random(SEED);
+            final Deque<byte[]> sent = new ArrayDeque<>();
+            final int[] counts = {0, 0};
+            final FragmentAssembler handler = new FragmentAssembler((buffer, offset, length, header) -> {
+                final byte[] message = new byte[length];
+                buffer.getBytes(offset, message);
+                assertArrayEquals(sent.remove(), message, "seed=" + SEED);
+                counts[1]++;
+            });
+            Turns.until(() -> {
+                line.carry();
+                final byte[] message = new byte[random.nextInt(random.nextInt(10) == 0 ? 4_000 : 100)];
+                Arrays.fill(
+                        message, 0, random.nextInt(message.length + 1), (byte) counts[0]); // the line omits the zeros
+                if (counts[0] < MESSAGE_COUNT
+                        && subscription.isConnected()
+                        && publication.offer(new UnsafeBuffer(message)) > 0) {
+                    sent.add(message);
+                    counts[0]++;
+                }
+                subscription.poll(handler, 16);
+                return counts[1] == MESSAGE_COUNT;
+            });
         }
     }
 
