@@ -344,6 +344,7 @@
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <venation.root>${venation.root}</venation.root>
+              <venation.build>${maven.build.timestamp}</venation.build>
               <org.slf4j.simpleLogger.defaultLogLevel>warn</org.slf4j.simpleLogger.defaultLogLevel>
             </systemPropertyVariables>
           </configuration>

@@ -14,6 +14,8 @@
   <properties>
     <module.name>io.venation.nativehash</module.name>
     <skipTests>false</skipTests>
+    <!-- .ci/run runs the C tests itself, in the background -->
+    <skipKernelTests>${skipTests}</skipKernelTests>
     <test.options>-Xcheck:jni</test.options>
   </properties>
 
@@ -48,7 +50,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <skip>${skipTests}</skip>
+              <skip>${skipKernelTests}</skip>
               <toolchain>jdk</toolchain>
               <executable>${toolchain.java}</executable>
               <workingDirectory>${project.basedir}</workingDirectory>
