@@ -73,6 +73,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     private volatile Long2ObjectHashMap<ImageGuard> images = new Long2ObjectHashMap<>();
 
     private final StatusMessageFlyweight status = new StatusMessageFlyweight();
+    private final StatusMessageFlyweight answer = new StatusMessageFlyweight();
     private final DataHeaderFlyweight arrived = new DataHeaderFlyweight();
     private final UnsafeBuffer rebuilt = new UnsafeBuffer(0, 0);
     private final DataHeaderFlyweight header = new DataHeaderFlyweight();
@@ -219,10 +220,29 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             super.send(message, length, transportIndex, address);
             return;
         }
+        sendEncrypted(message, transportIndex, address);
+        final InetSocketAddress other = otherSource(message, transportIndex, address);
+        if (other != null) {
+            sendEncrypted(message, transportIndex, other);
+        }
+    }
+
+    private void sendEncrypted(final ByteBuffer message, final int transportIndex, final InetSocketAddress address) {
         final ByteBuffer encrypted = cipher.encryptAnswer(message, address);
         if (encrypted != null) {
-            super.send(encrypted, length + DatagramLayout.OVERHEAD, transportIndex, address);
+            super.send(encrypted, encrypted.limit(), transportIndex, address);
         }
+    }
+
+    /**
+     * Returns a second address for an answer, or null. Aeron answers only to the first source of an image, but a NAT can give the sender
+     * another one. The first one still gets each answer, because the other one can be an attacker who copies datagrams.
+     */
+    private InetSocketAddress otherSource(
+            final ByteBuffer message, final int transportIndex, final InetSocketAddress address) {
+        answer.wrap(message); // all answers have their ids where a status message has them
+        final ImageGuard image = images.get(Hashing.compoundKey(answer.streamId(), answer.sessionId()));
+        return image == null ? null : image.otherSource(transportIndex, address);
     }
 
     /** Sends a message, encrypted for the peer of the address if the socket requires keys. */
@@ -230,6 +250,14 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         if (cipher == null) {
             return super.sendTo(message, address);
         }
+        final InetSocketAddress other = otherSource(message, 0, address);
+        if (other != null) {
+            sendEncrypted(message, other);
+        }
+        return sendEncrypted(message, address);
+    }
+
+    private int sendEncrypted(final ByteBuffer message, final InetSocketAddress address) {
         final int length = message.remaining();
         final ByteBuffer encrypted = cipher.encryptAnswer(message, address);
         if (encrypted == null) {
@@ -299,6 +327,9 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         if (isBetweenNodes && !guard.nodes().isAllowed(image.peer().node(), header.streamId())) {
             return 0; // the node was allowed when the stream began
         }
+        if (cipher != null) {
+            image.onSource(transportIndex, source);
+        }
         final ImageLine line = image.line();
         int length = arrivedLength;
         if (line != null && !isRebuilt) {
@@ -363,7 +394,11 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             return; // the sender repeats the announcement, because nodes learn of changes at different times
         }
         final String refusal = guard.memory().refusal(source.getAddress(), header.termLength());
-        if (refusal == null) {
+        if (refusal == null && image == null && !TermMemory.hasRoom(context, header.termLength())) {
+            // If Aeron fails to create an image, it ignores the stream from then on. Here the sender repeats its
+            // announcement.
+            refuse(source, "the shared memory in " + context.aeronDirectoryName() + " is full");
+        } else if (refusal == null) {
             super.onSetupMessage(header, buffer, length, source, transportIndex);
         } else if (image == null) {
             refuse(source, refusal);

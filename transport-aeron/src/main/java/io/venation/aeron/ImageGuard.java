@@ -5,6 +5,7 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.venation.security.DatagramPeer;
 import io.venation.security.PeerAddress;
 import java.net.InetSocketAddress;
+import java.util.Arrays;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -23,7 +24,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * ────────────────┼──────────────────────────── highest ───────────────────┼──────► position
  * </pre>
  *
- * <p>One thread: the driver's receiver. Allocates nothing after its constructor.
+ * <p>One thread: the driver's receiver. Allocates nothing after the first datagram of each source.
  */
 final class ImageGuard {
     /** The datagram violates Aeron's protocol. */
@@ -38,6 +39,9 @@ final class ImageGuard {
     private final int termLength;
     private final int termBits;
     private final long[] received;
+
+    /** By destination of the subscription: the source of the last encrypted datagram. */
+    private InetSocketAddress[] lastSources = {};
 
     private boolean isStarted;
     private int firstTermId;
@@ -69,6 +73,20 @@ final class ImageGuard {
         return peer == null
                 ? PeerAddress.peer(address) == null && source.equals(address)
                 : peer.sharesStreams(PeerAddress.peer(address));
+    }
+
+    /** Records the source of an encrypted datagram of this image. */
+    void onSource(final int transportIndex, final InetSocketAddress address) {
+        if (transportIndex >= lastSources.length) {
+            lastSources = Arrays.copyOf(lastSources, transportIndex + 1);
+        }
+        lastSources[transportIndex] = address;
+    }
+
+    /** Returns the last recorded source if it differs from an address, otherwise null. */
+    InetSocketAddress otherSource(final int transportIndex, final InetSocketAddress address) {
+        final InetSocketAddress last = transportIndex < lastSources.length ? lastSources[transportIndex] : null;
+        return address.equals(last) ? null : last;
     }
 
     /** Returns the peer that sends the image, or null if it is not encrypted. */

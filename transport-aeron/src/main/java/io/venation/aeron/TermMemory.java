@@ -40,6 +40,15 @@ final class TermMemory {
         return "true".equals(channel.channelUri().get(CommonContext.SPARSE_PARAM_NAME));
     }
 
+    private static long freeBytes(final MediaDriver.Context context) {
+        return context.aeronDirectory().getUsableSpace() - MISSING_BYTES.get();
+    }
+
+    /** Returns whether the memory suffices for one more stream now. */
+    static boolean hasRoom(final MediaDriver.Context context, final int termLength) {
+        return LogBufferDescriptor.computeLogLength(termLength, PAGE_LENGTH) <= freeBytes(context);
+    }
+
     /**
      * Refuses a sparse stream if there is no memory for it.
      *
@@ -50,7 +59,7 @@ final class TermMemory {
      */
     static void require(final MediaDriver.Context context, final UdpChannel channel, final int termLength) {
         final long length = (long) LogBufferDescriptor.PARTITION_COUNT * termLength;
-        final long freeBytes = context.aeronDirectory().getUsableSpace() - MISSING_BYTES.get();
+        final long freeBytes = freeBytes(context);
         if (isSparse(channel) && length > freeBytes) {
             throw new StorageSpaceException("a stream needs " + length + " bytes in " + context.aeronDirectoryName()
                     + ", and " + freeBytes + " are free");

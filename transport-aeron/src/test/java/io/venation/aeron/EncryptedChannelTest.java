@@ -335,6 +335,27 @@ final class EncryptedChannelTest {
         }
     }
 
+    /** A NAT has forgotten the sender, and gives it another port. The messages fill several windows, and some datagrams need a repair. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldAnswerASenderThatHasMoved(final boolean isLine) throws Exception {
+        System.setProperty(LineOptions.LOOPBACK_PROPERTY, Boolean.toString(isLine));
+        final Stream stream = new Stream(subscribe(), "mtu=1440", connect()).connected();
+        stream.exchange();
+        final RelayedLine moved = new RelayedLine(port);
+        resources.add(moved);
+        moved.relay(stream.line::send);
+        stream.line.relay((datagram, isToServer) -> {
+            if (isToServer && random.nextInt(100) > 0) {
+                moved.send(datagram, true);
+            }
+            moved.carry();
+        });
+        while (stream.publication.position() < 2L * stream.publication.termBufferLength()) {
+            stream.exchange();
+        }
+    }
+
     @Test
     void shouldRefuseASenderWithoutKeys() throws Exception {
         final Stream stream = new Stream(subscribe(), "mtu=1440", null);

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -134,6 +135,18 @@ final class DriverProcessTest {
                 .toList();
         assertEquals(1, errors.size(), outcome::toString);
         assertTrue(errors.getFirst().contains("no room for the media driver in " + small), outcome::toString);
+    }
+
+    /** Streams between nodes stay open for days, so their senders do not begin them again. */
+    @Test
+    void shouldAcceptAStreamWhenSharedMemoryIsFreeAgain() throws Exception {
+        final List<String> command = new ArrayList<>(withOwnMemory("mount -o remount,size=300m /dev/shm"));
+        command.addAll(Forked.java(FullMemoryProcess.class.getName(), FreePort.findAddress()));
+        final Process process =
+                new ProcessBuilder(command).redirectErrorStream(true).start();
+        final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, process.waitFor(), output);
+        assertTrue(output.contains(" is full"), output);
     }
 
     @Test
