@@ -3,6 +3,7 @@ package io.venation.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.aeron.LineOptions;
 import io.venation.security.Secrets;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,6 +21,7 @@ import java.util.stream.Stream;
 
 /** Runs the command in a JVM of its own, with the flags of the launcher. */
 public final class Forked implements AutoCloseable {
+    private static final String FAST_COMPILER = "-XX:TieredStopAtLevel=1";
     private final Process process;
     private final Path out;
     private final Path err;
@@ -59,7 +61,20 @@ public final class Forked implements AutoCloseable {
     static Forked start(final List<String> before, final Map<String, String> environment, final String... arguments)
             throws IOException {
         final List<String> command = new ArrayList<>(before);
-        command.addAll(java("-XX:TieredStopAtLevel=1", VenationMain.class.getName()));
+        command.addAll(java(FAST_COMPILER, VenationMain.class.getName()));
+        return startJvm(command, environment, arguments);
+    }
+
+    /** Starts a command that receives streams as if they came from another machine. So their senders pace and repair them. */
+    static Forked startOnLine(final String... arguments) throws IOException {
+        final String asLine = "-D" + LineOptions.LOOPBACK_PROPERTY + "=true";
+        return startJvm(java(FAST_COMPILER, asLine, VenationMain.class.getName()), Map.of(), arguments);
+    }
+
+    private static Forked startJvm(
+            final List<String> jvm, final Map<String, String> environment, final String... arguments)
+            throws IOException {
+        final List<String> command = new ArrayList<>(jvm);
         command.addAll(Arrays.asList(arguments));
         final Path out = Files.createTempFile("venation-test-", ".out");
         final Path err = Files.createTempFile("venation-test-", ".err");

@@ -8,7 +8,6 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -17,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Stops commands for longer than any timeout of Aeron, like {@code kill -STOP} or a suspended machine. All commands are
- * stopped at the same time, because only the stop has a fixed duration.
+ * stopped at the same time, because only the stop has a fixed duration. Their streams are paced, as between machines.
  */
 @Timeout(240)
 final class StoppedProcessTest {
@@ -55,8 +54,8 @@ final class StoppedProcessTest {
         try (Forked receive = start("receive", "--listen", receiveAddress, "--into", inbox.toString());
                 Forked running = start("receive", "--listen", runningAddress, "--into", interrupted.toString());
                 Forked busy = start("receive", "--listen", busyAddress, "--into", busyInbox.toString());
-                Forked keyed =
-                        keyedReceiver.start("receive", "--listen", keyedAddress, "--into", keyedInbox.toString());
+                Forked keyed = start(
+                        keyedReceiver.with("receive", "--listen", keyedAddress, "--into", keyedInbox.toString()));
                 Forked serve = start("store", "serve", "--store", store.toString(), "--listen", serveAddress);
                 Forked runningServe =
                         start("store", "serve", "--store", store.toString(), "--listen", runningServeAddress)) {
@@ -137,7 +136,7 @@ final class StoppedProcessTest {
     }
 
     private static Forked start(final String... arguments) throws Exception {
-        return Forked.start(List.of(), Map.of(), arguments);
+        return Forked.startOnLine(arguments);
     }
 
     private static boolean hasEntry(final Path directory) throws Exception {
