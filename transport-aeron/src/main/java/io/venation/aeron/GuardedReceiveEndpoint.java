@@ -37,7 +37,7 @@ import org.agrona.concurrent.status.AtomicCounter;
  *
  * <ul>
  * <li>a stream whose terms are too long, or that needs more shared memory than its sender may use ({@link
- *     ReceiveMemory});
+ *     ReceiveMemory}), or more than is free;
  * <li>data that is malformed, or that would change received data ({@link ImageGuard});
  * <li>datagrams that no peer has encrypted, if the channel requires keys;
  * <li>data from an address or a peer other than the one that announced the stream;
@@ -47,7 +47,8 @@ import org.agrona.concurrent.status.AtomicCounter;
  *
  * <p>If a source is not on this machine, it also repairs the line ({@link ImageLine}).
  *
- * <p>The driver's conductor adds and removes images. The driver's receiver does the rest and allocates nothing.
+ * <p>The driver's conductor adds and removes images. The driver's receiver does the rest. It allocates nothing for the data of a running
+ * stream.
  */
 final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     private static final int ASK_LIMIT = 64;
@@ -220,23 +221,19 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             super.send(message, length, transportIndex, address);
             return;
         }
-        sendEncrypted(message, transportIndex, address);
-        final InetSocketAddress other = otherSource(message, transportIndex, address);
-        if (other != null) {
-            sendEncrypted(message, transportIndex, other);
-        }
-    }
-
-    private void sendEncrypted(final ByteBuffer message, final int transportIndex, final InetSocketAddress address) {
         final ByteBuffer encrypted = cipher.encryptAnswer(message, address);
         if (encrypted != null) {
-            super.send(encrypted, encrypted.limit(), transportIndex, address);
+            final InetSocketAddress other = otherSource(message, transportIndex, address);
+            if (other != null) {
+                super.send(encrypted, length + DatagramLayout.OVERHEAD, transportIndex, other);
+            }
+            super.send(encrypted.rewind(), length + DatagramLayout.OVERHEAD, transportIndex, address);
         }
     }
 
     /**
      * Returns a second address for an answer, or null. Aeron answers only to the first source of an image, but a NAT can give the sender
-     * another one. The first one still gets each answer, because the other one can be an attacker who copies datagrams.
+     * a new address. The first address still receives each answer, because the new one can belong to an attacker who copies datagrams.
      */
     private InetSocketAddress otherSource(
             final ByteBuffer message, final int transportIndex, final InetSocketAddress address) {
@@ -250,20 +247,16 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         if (cipher == null) {
             return super.sendTo(message, address);
         }
-        final InetSocketAddress other = otherSource(message, 0, address);
-        if (other != null) {
-            sendEncrypted(message, other);
-        }
-        return sendEncrypted(message, address);
-    }
-
-    private int sendEncrypted(final ByteBuffer message, final InetSocketAddress address) {
         final int length = message.remaining();
         final ByteBuffer encrypted = cipher.encryptAnswer(message, address);
         if (encrypted == null) {
             return length; // without keys, the message is lost
         }
-        return super.sendTo(encrypted, address) == length + DatagramLayout.OVERHEAD ? length : 0;
+        final InetSocketAddress other = otherSource(message, 0, address);
+        if (other != null) {
+            super.sendTo(encrypted, other);
+        }
+        return super.sendTo(encrypted.rewind(), address) == length + DatagramLayout.OVERHEAD ? length : 0;
     }
 
     /** Aeron calls this for each datagram before it processes it. It ignores those of parity. */
@@ -395,8 +388,8 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         }
         final String refusal = guard.memory().refusal(source.getAddress(), header.termLength());
         if (refusal == null && image == null && !TermMemory.hasRoom(context, header.termLength())) {
-            // If Aeron fails to create an image, it ignores the stream from then on. Here the sender repeats its
-            // announcement.
+            // If Aeron fails to create an image, it ignores that stream for good. After this refusal, the sender tries
+            // again. The check reserves nothing, so two streams can still compete for the last free memory.
             refuse(source, "the shared memory in " + context.aeronDirectoryName() + " is full");
         } else if (refusal == null) {
             super.onSetupMessage(header, buffer, length, source, transportIndex);

@@ -21,10 +21,12 @@ final class ClusterClient implements EgressListener, AutoCloseable {
     private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
 
     /**
-     * Longest wait for an answer. It is enough for an election. A leader that has just started ends all sessions without a message, and
-     * Aeron's client needs 14 s to notice that.
+     * First wait for an answer. It is enough for an election. A restarted leader closes all sessions without notifying the clients, and
+     * Aeron's client needs up to 14 s to notice that.
      */
     static final long ANSWER_NS = 2 * EpochMember.SILENCE_NS;
+
+    private static final long LONGEST_ANSWER_NS = 16 * ANSWER_NS;
 
     private final Supplier<AeronCluster.Context> contexts;
     private final Runnable onLeader;
@@ -38,6 +40,8 @@ final class ClusterClient implements EgressListener, AutoCloseable {
     private boolean isWaiting;
 
     private long offeredNs;
+    /** Doubles after each wait in vain. A slow leader answers in the session of the entry, so that session must last long enough. */
+    private long answerNs = ANSWER_NS;
 
     /**
      * Creates a client that does not connect yet.
@@ -87,7 +91,8 @@ final class ClusterClient implements EgressListener, AutoCloseable {
             if (isConnected()) {
                 cluster.pollEgress();
                 final long nowNs = clock.nanoTime();
-                if (isWaiting && nowNs - offeredNs >= ANSWER_NS) {
+                if (isWaiting && nowNs - offeredNs >= answerNs) {
+                    answerNs = Math.min(2 * answerNs, LONGEST_ANSWER_NS);
                     close();
                 } else if (nowNs - keptNs >= KEEP_ALIVE_NS && cluster.sendKeepAlive()) {
                     keptNs = nowNs;
@@ -121,6 +126,7 @@ final class ClusterClient implements EgressListener, AutoCloseable {
             final int length,
             final Header header) {
         isWaiting = false;
+        answerNs = ANSWER_NS;
         final MessageHeaderDecoder message = new MessageHeaderDecoder().wrap(buffer, offset);
         if (message.schemaId() == MessageHeaderDecoder.SCHEMA_ID) {
             final PrepareDecoder prepare = new PrepareDecoder().wrapAndApplyHeader(buffer, offset, message);

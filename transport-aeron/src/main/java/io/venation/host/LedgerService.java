@@ -46,8 +46,8 @@ final class LedgerService implements ClusteredService {
     /** When the latest timer ends, or {@link Long#MAX_VALUE} if it has ended. */
     private long timerMs = Long.MAX_VALUE;
     /**
-     * Id of the latest timer. Each one has its own. If a timer is moved while it ends, the log contains two events for it. A follower
-     * then sees one event too many, and Aeron ignores its next timer with this id, also after it has become the leader.
+     * Id of the latest timer. Each one has its own. If the service reschedules a timer as it expires, the log contains two events
+     * for it. A follower then counts one event too many. Aeron ignores its next timer with this id, even if it has become the leader.
      */
     private long timerId;
     /** When the ledger needs a timer, and the epoch that it plans, after the last entry. */

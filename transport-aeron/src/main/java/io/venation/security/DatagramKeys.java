@@ -94,7 +94,7 @@ public final class DatagramKeys {
     /**
      * Returns the peer for the answers to a stream. Between nodes, a stream outlives the connection under whose keys it has begun.
      *
-     * @param first has begun the stream, or null.
+     * @param first the peer that began the stream, or null.
      * @return null if there is none.
      */
     DatagramPeer current(final DatagramPeer first) {

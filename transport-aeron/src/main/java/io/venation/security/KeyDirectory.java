@@ -226,7 +226,7 @@ public final class KeyDirectory {
      * @param name   of the node.
      * @param kind   of the request.
      * @param object as in {@link Permission}.
-     * @return one line for the user of this node, or null unless the list contains the node without the permission.
+     * @return one line for the user of this node, or null if the node has the permission or is not listed.
      */
     public String withdrawal(final String name, final Permission.Kind kind, final String object) {
         final TrustedNode node = trustedOrNone().find(name);

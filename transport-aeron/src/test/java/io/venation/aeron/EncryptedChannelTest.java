@@ -345,8 +345,9 @@ final class EncryptedChannelTest {
         final RelayedLine moved = new RelayedLine(port);
         resources.add(moved);
         moved.relay(stream.line::send);
+        final Random losses = new Random(SEED);
         stream.line.relay((datagram, isToServer) -> {
-            if (isToServer && random.nextInt(100) > 0) {
+            if (isToServer && losses.nextInt(100) > 0) {
                 moved.send(datagram, true);
             }
             moved.carry();

@@ -311,8 +311,13 @@ final class ClusterLedgerTest {
             assertFalse(client.isConnected());
 
             awaitConnection(client);
+            client.offer(new UnsafeBuffer(new byte[1]), 1);
+            clock.advance(ClusterClient.ANSWER_NS);
             client.poll();
-            assertTrue(client.isConnected());
+            assertTrue(client.isConnected(), "the leader can be slow, so it waits longer now");
+            clock.advance(ClusterClient.ANSWER_NS);
+            client.poll();
+            assertFalse(client.isConnected());
             assertEquals(2, connectionCount.get());
         }
     }

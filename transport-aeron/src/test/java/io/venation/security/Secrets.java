@@ -22,13 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Searches the output of each test class, and of the commands that it runs, for secrets: the keys in the temporary directories of its
- * tests, and the keys and passwords that it has {@linkplain #add added}. JUnit loads this extension for all classes.
+ * Searches the output of each test class, and of the commands that it runs, for secrets: the keys below its fields with {@link TempDir},
+ * and the keys and passwords that it has {@linkplain #add added}. JUnit loads this extension for all classes.
  */
 public final class Secrets implements AfterEachCallback, AfterAllCallback {
     /** Levels of directories in which keys are found. */
     private static final int DEPTH_LIMIT = 5;
-    /** Bytes of the output of a command that are searched again at the end, when all keys are known. Longer outputs are files. */
+    /** Bytes of the output of a command that are searched again at the end, when all keys are known. The rest is searched only once. */
     private static final int KEPT_LIMIT = 1 << 20;
     /** Bytes that Base64 encodes together. */
     private static final int BASE64_GROUP = 3;
@@ -139,8 +139,12 @@ public final class Secrets implements AfterEachCallback, AfterAllCallback {
     }
 
     @Override
-    public void afterAll(final ExtensionContext context) {
+    public void afterAll(final ExtensionContext context) throws IOException {
         try {
+            for (final Path folder : AnnotationSupport.findAnnotatedFieldValues(
+                    context.getRequiredTestClass(), TempDir.class, Path.class)) {
+                addKeysIn(folder);
+            }
             requireNone(OUTPUT.toByteArray());
         } finally {
             OUTPUT.reset();
