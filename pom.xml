@@ -344,7 +344,6 @@
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
               <venation.root>${venation.root}</venation.root>
-              <venation.build>${maven.build.timestamp}</venation.build>
               <org.slf4j.simpleLogger.defaultLogLevel>warn</org.slf4j.simpleLogger.defaultLogLevel>
             </systemPropertyVariables>
           </configuration>

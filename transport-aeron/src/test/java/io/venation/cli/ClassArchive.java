@@ -4,10 +4,8 @@ import io.venation.nativehash.NativeLibrary;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,53 +15,41 @@ import org.agrona.IoUtil;
 
 /**
  * Creates a cache of classes for the processes of the tests, as the launcher does for the commands. A node then needs half the processor
- * time to start. Each build creates the cache in {@code target} before a test starts the first process.
+ * time to start. Each JVM with tests creates its own cache in {@code target} before it starts the first process, and deletes it at its end.
  */
 final class ClassArchive {
     private static final Path ROOT = Path.of(System.getProperty("venation.root"));
     private static final Path FLAGS = ROOT.resolve(".config/jvm.options");
     private static final Pattern CONVERTED = Pattern.compile("/(picocli-\\d|bcprov-)[^/]*\\.jar$");
 
-    /** The same in all JVMs of one run of Maven. */
-    private static final String BUILD =
-            System.getProperty("venation.build", Instant.now().toString());
     /** Flags, class path and cache of the processes that this JVM starts. */
-    static final List<String> OPTIONS = open();
+    static final List<String> OPTIONS = create();
 
     private static final String VECTOR_MODULE = "--add-modules=jdk.incubator.vector";
 
     private ClassArchive() {}
 
-    /** Returns the options. The first JVM of a build creates the cache, and the others wait for it. */
-    private static List<String> open() {
-        final Path directory = Path.of("target", "class-archive").toAbsolutePath();
-        final Path options = directory.resolve("options-" + BUILD.hashCode());
-        try (FileChannel lock = FileChannel.open(
-                Files.createDirectories(directory.getParent()).resolve("class-archive.lock"),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE)) {
-            lock.lock(); // until the channel is closed
-            if (Files.notExists(options)) {
-                IoUtil.delete(directory.toFile(), true); // of an earlier build
-                Files.write(options, create(directory));
-            }
-            return Files.readAllLines(options);
+    private static List<String> create() {
+        final Path directory = Path.of(
+                        "target", "class-archive-" + ProcessHandle.current().pid())
+                .toAbsolutePath();
+        final Path cache = directory.resolve("classes.aot");
+        final Path content = directory.resolve("content");
+        IoUtil.delete(directory.toFile(), true); // of a killed process
+        IoUtil.ensureDirectoryExists(content.toFile(), "content");
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> IoUtil.delete(directory.toFile(), true)));
+        final List<String> options = new ArrayList<>();
+        try {
+            Files.writeString(content.resolve("file"), "content");
+            final String flags = Files.readString(FLAGS);
+            // With an incubator module, the JVM uses only a part of the cache.
+            options.add("@"
+                    + Files.writeString(
+                            directory.resolve("jvm.options"),
+                            NativeLibrary.isAvailable() ? flags.replace(VECTOR_MODULE, "") : flags));
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    private static List<String> create(final Path directory) throws IOException {
-        final Path cache = directory.resolve("classes.aot");
-        final Path content = Files.createDirectories(directory.resolve("content"));
-        final List<String> options = new ArrayList<>();
-        Files.writeString(content.resolve("file"), "content");
-        final String flags = Files.readString(FLAGS);
-        // With an incubator module, the JVM uses only a part of the cache.
-        options.add("@"
-                + Files.writeString(
-                        directory.resolve("jvm.options"),
-                        NativeLibrary.isAvailable() ? flags.replace(VECTOR_MODULE, "") : flags));
         options.addAll(List.of("-cp", String.join(File.pathSeparator, jars(directory))));
         run(Forked.java(
                 options,
