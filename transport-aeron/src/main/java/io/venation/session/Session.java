@@ -45,7 +45,7 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     /** Time between two checks that the peer still has its permission. */
     private static final long PERMISSION_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** What the peer has requested, see {@link #requireAllowed}. */
+    /** A request of the peer, see {@link #requireAllowed}. */
     private record Request(Permission.Kind kind, String object) {}
 
     private enum State {
