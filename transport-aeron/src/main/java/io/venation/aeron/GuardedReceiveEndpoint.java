@@ -237,7 +237,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
      */
     private InetSocketAddress otherSource(
             final ByteBuffer message, final int transportIndex, final InetSocketAddress address) {
-        answer.wrap(message); // all answers have their ids where a status message has them
+        answer.wrap(message); // session and stream have the same offsets in all answers
         final ImageGuard image = images.get(Hashing.compoundKey(answer.streamId(), answer.sessionId()));
         return image == null ? null : image.otherSource(transportIndex, address);
     }

@@ -40,7 +40,10 @@ final class ClusterClient implements EgressListener, AutoCloseable {
     private boolean isWaiting;
 
     private long offeredNs;
-    /** Doubles after each wait in vain. A slow leader answers in the session of the entry, so that session must last long enough. */
+    /**
+     * Time to wait for an answer. It doubles after each timeout, because a leader answers only in the session that has sent the entry.
+     * With a fixed time, a slow leader would always answer in a closed session.
+     */
     private long answerNs = ANSWER_NS;
 
     /**

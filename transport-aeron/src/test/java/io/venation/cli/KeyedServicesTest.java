@@ -176,9 +176,9 @@ final class KeyedServicesTest {
                 server.trust("guest", guest, "--allow", "read:orders");
                 sink.waitFor(() -> sink.err().contains("connected to"));
 
-                final int sinkLength = sink.err().lastIndexOf("connected to");
+                final int connectedIndex = sink.err().lastIndexOf("connected to");
                 server.trust("guest", guest, "--allow", "store-read"); // ends the running session
-                sink.waitFor(() -> sink.err().indexOf("not allowed", sinkLength) > 0);
+                sink.waitFor(() -> sink.err().indexOf("not allowed", connectedIndex) > 0);
                 sink.interrupt();
             }
             source.interrupt();

@@ -26,6 +26,7 @@ import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
 import io.venation.store.RootedStore;
+import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -353,11 +354,11 @@ final class ClusterLedgerTest {
         return ids;
     }
 
-    private static void awaitConnection(final ClusterClient client) throws InterruptedException {
-        while (!client.isConnected()) {
+    private static void awaitConnection(final ClusterClient client) throws Exception {
+        Turns.until(() -> {
             client.poll();
-            Thread.sleep(1);
-        }
+            return client.isConnected();
+        });
     }
 
     /** Returns the directory of the media driver of node a. */
