@@ -2,25 +2,29 @@ package io.venation.frame;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Objects;
+import org.agrona.BufferUtil;
+import org.agrona.UnsafeApi;
 
 /**
  * Reads and writes memory by absolute address, in little-endian order.
  *
  * <p>All methods allow any thread and any alignment. Access is plain (unordered) and allocates nothing. The methods do
  * not check addresses: a wrong address crashes the JVM. The caller must keep the memory alive during the call.
+ *
+ * <p>The class uses Agrona's {@link UnsafeApi}, and so needs the flag of {@link JvmFlags#require}. An access through a {@link
+ * MemorySegment} takes several times as long until the JVM has optimised the caller.
  */
 public final class OffHeap {
     private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
-    private static final MemorySegment ZEROES = Arena.global().allocate(LatticeFrame.LENGTH, 64);
+    private static final long ZEROES =
+            Arena.global().allocate(LatticeFrame.LENGTH, 64).address();
 
     private static final Runtime RUNTIME = Runtime.getRuntime();
 
-    private static final ValueLayout.OfShort U16 = ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-    private static final ValueLayout.OfInt U32 = ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-    private static final ValueLayout.OfLong U64 = ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+    private static final boolean IS_BIG_ENDIAN = false;
 
     private OffHeap() {}
 
@@ -31,7 +35,7 @@ public final class OffHeap {
      * @return 0..255.
      */
     public static int getU8(final long address) {
-        return MEMORY.get(ValueLayout.JAVA_BYTE, address) & 0xFF;
+        return UnsafeApi.getByte(null, address) & 0xFF;
     }
 
     /**
@@ -41,7 +45,7 @@ public final class OffHeap {
      * @return 0..65,535.
      */
     public static int getU16(final long address) {
-        return MEMORY.get(U16, address) & 0xFFFF;
+        return UnsafeApi.getShortUnaligned(null, address, IS_BIG_ENDIAN) & 0xFFFF;
     }
 
     /**
@@ -51,7 +55,7 @@ public final class OffHeap {
      * @return 0..2³² − 1.
      */
     public static long getU32(final long address) {
-        return MEMORY.get(U32, address) & 0xFFFF_FFFFL;
+        return UnsafeApi.getIntUnaligned(null, address, IS_BIG_ENDIAN) & 0xFFFF_FFFFL;
     }
 
     /**
@@ -61,7 +65,7 @@ public final class OffHeap {
      * @return the 64 bits, unsigned.
      */
     public static long getU64(final long address) {
-        return MEMORY.get(U64, address);
+        return UnsafeApi.getLongUnaligned(null, address, IS_BIG_ENDIAN);
     }
 
     /**
@@ -71,7 +75,7 @@ public final class OffHeap {
      * @param value   the low 8 bits are written.
      */
     public static void putU8(final long address, final int value) {
-        MEMORY.set(ValueLayout.JAVA_BYTE, address, (byte) value);
+        UnsafeApi.putByte(null, address, (byte) value);
     }
 
     /**
@@ -81,7 +85,7 @@ public final class OffHeap {
      * @param value   the low 16 bits are written.
      */
     public static void putU16(final long address, final int value) {
-        MEMORY.set(U16, address, (short) value);
+        UnsafeApi.putShortUnaligned(null, address, (short) value, IS_BIG_ENDIAN);
     }
 
     /**
@@ -91,7 +95,7 @@ public final class OffHeap {
      * @param value   the low 32 bits are written.
      */
     public static void putU32(final long address, final long value) {
-        MEMORY.set(U32, address, (int) value);
+        UnsafeApi.putIntUnaligned(null, address, (int) value, IS_BIG_ENDIAN);
     }
 
     /**
@@ -101,7 +105,7 @@ public final class OffHeap {
      * @param value   64 bits.
      */
     public static void putU64(final long address, final long value) {
-        MEMORY.set(U64, address, value);
+        UnsafeApi.putLongUnaligned(null, address, value, IS_BIG_ENDIAN);
     }
 
     /**
@@ -112,7 +116,7 @@ public final class OffHeap {
      * @param length bytes, ≥ 0.
      */
     public static void copy(final long source, final long target, final long length) {
-        MemorySegment.copy(MEMORY, source, MEMORY, target, length);
+        UnsafeApi.copyMemory(source, target, length);
     }
 
     /**
@@ -124,7 +128,8 @@ public final class OffHeap {
      * @param length bytes, ≥ 0.
      */
     public static void get(final long source, final byte[] target, final int offset, final int length) {
-        MemorySegment.copy(MEMORY, ValueLayout.JAVA_BYTE, source, target, offset, length);
+        Objects.checkFromIndexSize(offset, length, target.length);
+        UnsafeApi.copyMemory(null, source, target, BufferUtil.ARRAY_BASE_OFFSET + offset, length);
     }
 
     /**
@@ -136,7 +141,8 @@ public final class OffHeap {
      * @param length bytes, ≥ 0.
      */
     public static void put(final long target, final byte[] source, final int offset, final int length) {
-        MemorySegment.copy(source, offset, MEMORY, ValueLayout.JAVA_BYTE, target, length);
+        Objects.checkFromIndexSize(offset, length, source.length);
+        UnsafeApi.copyMemory(source, BufferUtil.ARRAY_BASE_OFFSET + offset, null, target, length);
     }
 
     /**
@@ -146,7 +152,8 @@ public final class OffHeap {
      * @param length  bytes, 0..{@link LatticeFrame#LENGTH}.
      */
     public static void zero(final long address, final int length) {
-        MemorySegment.copy(ZEROES, 0, MEMORY, address, length);
+        Objects.checkFromIndexSize(0, length, LatticeFrame.LENGTH);
+        copy(ZEROES, address, length);
     }
 
     /**

@@ -3,11 +3,14 @@ package io.venation.frame;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.foreign.Arena;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OffHeapTest {
     @Test
@@ -43,6 +46,16 @@ class OffHeapTest {
                 OffHeap.get(memory, after, 0, after.length);
                 assertArrayEquals(bytes, after, "length=" + length);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, 1", "0, -1", "0, 9", "8, 1", "2147483647, 2"})
+    void shouldRefuseARangeOutsideAnArray(final int offset, final int length) {
+        try (Arena arena = Arena.ofConfined()) {
+            final long memory = arena.allocate(16).address();
+            assertThrows(IndexOutOfBoundsException.class, () -> OffHeap.get(memory, new byte[8], offset, length));
+            assertThrows(IndexOutOfBoundsException.class, () -> OffHeap.put(memory, new byte[8], offset, length));
         }
     }
 
