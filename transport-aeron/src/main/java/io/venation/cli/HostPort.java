@@ -2,6 +2,7 @@ package io.venation.cli;
 
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
+import io.venation.host.LowPriority;
 import io.venation.session.NodeConnections;
 import io.venation.session.SessionEndpoint;
 import java.io.IOException;
@@ -39,12 +40,15 @@ record HostPort(String host, int port, String node) {
 
     /** Starts a driver for streams to or from this address. */
     EmbeddedDriver launchDriver(final LineOptions options) throws IOException {
-        return EmbeddedDriver.launch(options, silenceNs());
+        return launchDriver(options, null);
     }
 
     /** Starts the driver of connections. They are null if the streams are open. */
     EmbeddedDriver launchDriver(final LineOptions options, final NodeConnections nodes) throws IOException {
-        return nodes == null ? launchDriver(options) : nodes.launchDriver(options, silenceNs());
+        if (!address().isLoopbackAddress()) {
+            LowPriority.lowerCompiler();
+        }
+        return nodes == null ? EmbeddedDriver.launch(options, silenceNs()) : nodes.launchDriver(options, silenceNs());
     }
 
     private long silenceNs() {
