@@ -335,7 +335,13 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             if (line != null) {
                 line.onData(termId, termOffset, 0, clock.nanoTime());
             }
-            return super.onDataPacket(header, buffer, length, source, transportIndex);
+            final long overRunCount = overRuns.get();
+            final int result = super.onDataPacket(header, buffer, length, source, transportIndex);
+            // Padding can end after the window. Aeron ignores heartbeats there, and would end the stream while its
+            // subscriber pauses.
+            return overRuns.get() != overRunCount && image.moveToLastReceived(header)
+                    ? onSignOfLife(header, buffer, source, transportIndex)
+                    : result;
         }
         final int newLength = image.newLength(buffer, length);
         if (newLength == ImageGuard.MALFORMED) {
@@ -346,9 +352,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
                 final int firstLength = BitUtil.align(header.frameLength(), FrameDescriptor.FRAME_ALIGNMENT);
                 line.onData(termId, termOffset, firstLength, clock.nanoTime());
             }
-            // This data arrived before. As a heartbeat, the datagram still shows that the sender is alive.
-            header.frameLength(0).flags((short) 0);
-            return super.onDataPacket(header, buffer, DataHeaderFlyweight.HEADER_LENGTH, source, transportIndex);
+            return onSignOfLife(header, buffer, source, transportIndex); // this data arrived before
         }
         final long outsideCount = overRuns.get() + underRuns.get();
         final int result = super.onDataPacket(header, buffer, newLength, source, transportIndex);
@@ -360,6 +364,16 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             }
         }
         return result;
+    }
+
+    /** Passes a datagram to Aeron as a heartbeat that only shows that the sender is alive. */
+    private int onSignOfLife(
+            final DataHeaderFlyweight header,
+            final UnsafeBuffer buffer,
+            final InetSocketAddress source,
+            final int transportIndex) {
+        header.frameLength(0).flags((short) 0);
+        return super.onDataPacket(header, buffer, DataHeaderFlyweight.HEADER_LENGTH, source, transportIndex);
     }
 
     @Override

@@ -46,6 +46,7 @@ final class ImageGuard {
     private boolean isStarted;
     private int firstTermId;
     private long highestPosition;
+    private long lastPosition;
     private long beginPosition;
     private long endPosition;
 
@@ -165,6 +166,20 @@ final class ImageGuard {
             highestPosition = endPosition;
         }
         mark(beginPosition, endPosition, true);
+        lastPosition = beginPosition;
+    }
+
+    /**
+     * Gives a header the position of the last datagram that Aeron has written. That position was in the window.
+     *
+     * @return false if Aeron has written nothing.
+     */
+    boolean moveToLastReceived(final DataHeaderFlyweight header) {
+        if (isStarted) {
+            header.termId(firstTermId + (int) (lastPosition >> termBits))
+                    .termOffset((int) lastPosition & termLength - 1);
+        }
+        return isStarted;
     }
 
     private boolean isMissing(final long position, final int length) {

@@ -2,11 +2,13 @@ package io.venation.aeron;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.AeronCounters;
 import io.aeron.Publication;
 import io.aeron.Subscription;
+import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
@@ -125,6 +127,33 @@ final class LineEndsTest {
 
             final NakFlyweight request = new NakFlyweight(sender.receive(HeaderFlyweight.HDR_TYPE_NAK));
             assertEquals(List.of(length, 2 * length), List.of(request.termOffset(), request.length()));
+        }
+    }
+
+    /**
+     * Padding that starts in the window can end after it, and the sender's heartbeats have that position. If Aeron did not count them, it
+     * would end the stream while the subscriber pauses.
+     */
+    @Test
+    void shouldCountAHeartbeatAfterPaddingThatLeavesTheWindow() throws Exception {
+        final InetSocketAddress target = new InetSocketAddress("127.0.0.1", FreePort.find());
+        try (EmbeddedDriver own = EmbeddedDriver.launch(); // its counter has no heartbeats of other tests
+                Subscription subscription =
+                        own.aeron().addSubscription("aeron:udp?endpoint=127.0.0.1:" + target.getPort(), 7);
+                HostileSender sender = new HostileSender("127.0.0.1", target, 7)) {
+            sender.setup();
+            sender.receive(HeaderFlyweight.HDR_TYPE_SM);
+            Turns.until(subscription::isConnected);
+            final int end = sender.termLength / 2 + FULL_LENGTH;
+            sender.header(0, HeaderFlyweight.HDR_TYPE_PAD, end, 0);
+            sender.send(HEADER_LENGTH);
+
+            sender.header(0, HeaderFlyweight.HDR_TYPE_DATA, 0, end);
+            new DataHeaderFlyweight(sender.datagram).flags(DataHeaderFlyweight.BEGIN_END_AND_EOS_FLAGS);
+            sender.send(HEADER_LENGTH);
+            final CountersReader counters = own.aeron().countersReader();
+            Turns.until(() -> counters.getCounterValue(SystemCounterDescriptor.HEARTBEATS_RECEIVED.id()) > 0);
+            assertFalse(subscription.imageAtIndex(0).isEndOfStream(), "the stream ends before its padding");
         }
     }
 
