@@ -337,11 +337,13 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             }
             final long overRunCount = overRuns.get();
             final int result = super.onDataPacket(header, buffer, length, source, transportIndex);
-            // Padding can end after the window. Aeron ignores heartbeats there, and would end the stream while its
-            // subscriber pauses.
-            return overRuns.get() != overRunCount && image.moveToLastReceived(header)
-                    ? onSignOfLife(header, buffer, source, transportIndex)
-                    : result;
+            if (overRuns.get() == overRunCount || !image.hasReached(header)) {
+                return result;
+            }
+            // Padding has ended after the window. Aeron ignores heartbeats there, so it would end the stream
+            // while the subscriber pauses.
+            image.writeLastPosition(header);
+            return onSignOfLife(header, buffer, source, transportIndex);
         }
         final int newLength = image.newLength(buffer, length);
         if (newLength == ImageGuard.MALFORMED) {

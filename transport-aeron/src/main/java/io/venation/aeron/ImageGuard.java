@@ -124,7 +124,7 @@ final class ImageGuard {
         if (!isStarted) {
             firstTermId = termId;
         }
-        beginPosition = ((long) (termId - firstTermId) << termBits) + termOffset;
+        beginPosition = position(termId, termOffset);
         endPosition = beginPosition;
         int offset = 0;
         while (offset < length) {
@@ -170,16 +170,20 @@ final class ImageGuard {
     }
 
     /**
-     * Gives a header the position of the last datagram that Aeron has written. That position was in the window.
-     *
-     * @return false if Aeron has written nothing.
+     * Returns whether a heartbeat is at the end of the received data. Otherwise the sender can be ahead of the image. If it stays
+     * beyond the window, the image must end, because the sender may no longer have the missing data.
      */
-    boolean moveToLastReceived(final DataHeaderFlyweight header) {
-        if (isStarted) {
-            header.termId(firstTermId + (int) (lastPosition >> termBits))
-                    .termOffset((int) lastPosition & termLength - 1);
-        }
-        return isStarted;
+    boolean hasReached(final DataHeaderFlyweight heartbeat) {
+        return isStarted && position(heartbeat.termId(), heartbeat.termOffset()) == highestPosition;
+    }
+
+    /** Writes the position of the last received datagram into a header. That position was in the window. */
+    void writeLastPosition(final DataHeaderFlyweight header) {
+        header.termId(firstTermId + (int) (lastPosition >> termBits)).termOffset((int) lastPosition & termLength - 1);
+    }
+
+    private long position(final int termId, final int termOffset) {
+        return ((long) (termId - firstTermId) << termBits) + termOffset;
     }
 
     private boolean isMissing(final long position, final int length) {

@@ -132,7 +132,8 @@ final class LineEndsTest {
 
     /**
      * Padding that starts in the window can end after it, and the sender's heartbeats have that position. If Aeron did not count them, it
-     * would end the stream while the subscriber pauses.
+     * would end the stream while the subscriber pauses. A heartbeat beyond the padding must not count: a follower of a cluster
+     * that has fallen behind catches up only after its stream has ended.
      */
     @Test
     void shouldCountAHeartbeatAfterPaddingThatLeavesTheWindow() throws Exception {
@@ -144,17 +145,37 @@ final class LineEndsTest {
             sender.setup();
             sender.receive(HeaderFlyweight.HDR_TYPE_SM);
             Turns.until(subscription::isConnected);
-            final int end = sender.termLength / 2 + FULL_LENGTH;
-            sender.header(0, HeaderFlyweight.HDR_TYPE_PAD, end, 0);
-            sender.send(HEADER_LENGTH);
+            final int quarter = sender.termLength / 4;
+            for (int i = 0; i < 5; i++) {
+                sender.termId = sender.initialTermId + i / 4;
+                sendPadding(sender, i % 4 * quarter, quarter);
+                final long position = (i + 1L) * quarter;
+                Turns.until(() -> subscription.poll((_, _, _, _) -> {}, 1) == 0
+                        && subscription.imageAtIndex(0).position() == position);
+                StatusMessageFlyweight status;
+                do {
+                    status = new StatusMessageFlyweight(sender.receive(HeaderFlyweight.HDR_TYPE_SM));
+                } while (status.consumptionTermOffset() != position % sender.termLength);
+            }
+            sendPadding(sender, quarter, 3 * quarter);
 
-            sender.header(0, HeaderFlyweight.HDR_TYPE_DATA, 0, end);
-            new DataHeaderFlyweight(sender.datagram).flags(DataHeaderFlyweight.BEGIN_END_AND_EOS_FLAGS);
-            sender.send(HEADER_LENGTH);
+            sender.termId++;
+            for (final int termOffset : new int[] {FULL_LENGTH, 0, FULL_LENGTH}) {
+                sender.header(0, HeaderFlyweight.HDR_TYPE_DATA, 0, termOffset);
+                new DataHeaderFlyweight(sender.datagram).flags(DataHeaderFlyweight.BEGIN_END_AND_EOS_FLAGS);
+                sender.send(HEADER_LENGTH);
+            }
             final CountersReader counters = own.aeron().countersReader();
-            Turns.until(() -> counters.getCounterValue(SystemCounterDescriptor.HEARTBEATS_RECEIVED.id()) > 0);
+            Turns.until(() -> counters.getCounterValue(SystemCounterDescriptor.FLOW_CONTROL_OVER_RUNS.id()) == 3);
+            assertEquals(1, counters.getCounterValue(SystemCounterDescriptor.HEARTBEATS_RECEIVED.id()));
             assertFalse(subscription.imageAtIndex(0).isEndOfStream(), "the stream ends before its padding");
         }
+    }
+
+    private static void sendPadding(final HostileSender sender, final int termOffset, final int length)
+            throws IOException {
+        sender.header(0, HeaderFlyweight.HDR_TYPE_PAD, length, termOffset);
+        sender.send(HEADER_LENGTH);
     }
 
     /** The socket buffer has less than this window, and Aeron itself would request only the first gap. */
