@@ -26,6 +26,10 @@ public final class OffHeap {
 
     private static final boolean IS_BIG_ENDIAN = false;
 
+    static {
+        JvmFlags.require();
+    }
+
     private OffHeap() {}
 
     /**

@@ -22,9 +22,9 @@ public final class LowPriority {
     private static final int SELF = 0;
 
     private static final int LOWEST = 19;
-    /** With this much more niceness than a busy thread on its core, the compiler still gets a tenth of the time. */
+    /** Added to the niceness. The compiler then gets about a tenth of a core that it shares with one busy thread. */
     private static final int COMPILER_STEP = 10;
-    /** Among the fields of {@code stat} that follow the name. */
+    /** Index of the niceness among the fields of {@code stat} that follow the name. */
     private static final int NICENESS_INDEX = 16;
 
     private LowPriority() {}
@@ -39,6 +39,8 @@ public final class LowPriority {
     /**
      * Lowers the priority of the JVM's optimising compiler until the process ends. That compiler takes about two seconds of
      * processor time at the start of a transfer. If the machine has no free core, it would otherwise delay the datagrams.
+     *
+     * <p>With four or more cores, the JVM can start more compiler threads later. They have the priority of the thread that starts them.
      */
     public static void lowerCompiler() {
         if (!IS_LINUX) {
