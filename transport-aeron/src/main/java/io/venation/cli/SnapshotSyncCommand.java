@@ -130,16 +130,24 @@ final class SnapshotSyncCommand extends StorageCommand {
             return follow();
         }
         try (StoreSources sources = new StoreSources(this, receivePort, network)) {
-            if (roots.isEmpty() || !roots.stream().allMatch(Snapshots::isDigest)) {
+            final boolean hasDigests = !roots.isEmpty() && roots.stream().allMatch(Snapshots::isDigest);
+            if (!hasDigests) {
                 warnUnauthenticated();
             }
-            final StoreSources.Source first = sources.open(source);
+            final Optional<Suite> existing = MappedFrameStore.suite(target);
+            // for a new target, requireAny begins with the first root
+            final StoreSources.Source first =
+                    sources.open(source, hasDigests && existing.isEmpty() ? Digest.parse(roots.getFirst()) : null);
             for (final String other : others) {
                 sources.open(other);
             }
-            final Suite suite = MappedFrameStore.suite(target).orElse(first.suite());
+            final Suite suite = existing.orElse(first.suite());
             sources.requireFit(target, suite);
-            return sync(sources, first, suite);
+            final Collection<Digest> wanted = wanted(first, suite);
+            if (!roots.isEmpty() && existing.isEmpty()) {
+                requireAny(wanted, sources); // do not create the target in vain
+            }
+            return sync(sources, first, suite, wanted);
         }
     }
 
@@ -312,12 +320,12 @@ final class SnapshotSyncCommand extends StorageCommand {
                         store, (LocalView) first.frames(), sources.frames(), kernels(), digestAlgorithm, listener);
     }
 
-    private int sync(final StoreSources sources, final StoreSources.Source first, final Suite suite)
+    private int sync(
+            final StoreSources sources,
+            final StoreSources.Source first,
+            final Suite suite,
+            final Collection<Digest> wanted)
             throws IOException {
-        final Collection<Digest> wanted = wanted(first, suite);
-        if (!roots.isEmpty() && MappedFrameStore.suite(target).isEmpty()) {
-            requireAny(wanted, sources); // do not create the target in vain
-        }
         final long totalBytes =
                 roots.isEmpty() ? first.frameCount() * LatticeFrame.LENGTH : -1; // a root can be any part of the store
         FetchResult sum = new FetchResult(0, 0, 0, 0, 0);

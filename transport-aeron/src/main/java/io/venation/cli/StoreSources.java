@@ -82,9 +82,14 @@ final class StoreSources implements AutoCloseable {
      * recovered in memory.
      */
     Source open(final String name) throws IOException {
+        return open(name, null);
+    }
+
+    /** Opens a store. If a digest is given, the caller must first get that frame. A peer then sends it without delay. */
+    Source open(final String name, final Digest first) throws IOException {
         final HostPort peer = peer(name, network);
         if (peer != null) {
-            return opened(open(name, peer));
+            return opened(open(name, peer, first));
         }
         final Path directory = RawText.path(name);
         final Suite suite = StoreOpener.suite(directory);
@@ -97,7 +102,7 @@ final class StoreSources implements AutoCloseable {
         return source;
     }
 
-    private Source open(final String name, final HostPort peer) throws IOException {
+    private Source open(final String name, final HostPort peer, final Digest first) throws IOException {
         final KeyDirectory keys = network.keys(peer, null);
         final SessionEndpoint endpoint = SessionEndpoint.to(
                         peer.host(), peer.port(), 0, Long.MAX_VALUE, receivePort.port())
@@ -119,7 +124,8 @@ final class StoreSources implements AutoCloseable {
             final StoreClient frames = new StoreClient(
                     SessionContext.of(driver.aeron(), command.kernels(), keys == null ? null : nodes),
                     endpoint,
-                    new Waiting(driver.newIdleStrategy()));
+                    new Waiting(driver.newIdleStrategy()),
+                    first);
             return new Source(name, frames, frames.suite());
         } catch (final AeronException e) {
             throw new CommandFailure(name + ": " + e.getMessage(), e);

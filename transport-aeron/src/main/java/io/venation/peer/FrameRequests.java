@@ -25,11 +25,13 @@ final class FrameRequests implements FrameHandler {
     private static final int FRAMES_LIMIT = PeerProtocol.FRAMES_LIMIT;
 
     private final Session session;
-    private final FrameImage frames;
     private final FramesRequestEncoder message = new FramesRequestEncoder();
     private final byte[] digestBytes = new byte[FRAMES_LIMIT * DIGEST_LENGTH];
     /** The current fetch, and those that were announced, in this order. A fetch with count 0 is unused. */
     private final Fetch[] fetches = {new Fetch(), new Fetch()};
+
+    /** Null until the session is open. */
+    private FrameImage frames;
 
     private FrameSource.Sink sink;
     private boolean isFetching;
@@ -64,9 +66,13 @@ final class FrameRequests implements FrameHandler {
         }
     }
 
-    FrameRequests(final Session session, final FrameImage frames) {
+    FrameRequests(final Session session) {
         this.session = session;
-        this.frames = frames;
+    }
+
+    /** Sets the stream of the frames. Before that, fetches can be announced and requested, but not begun. */
+    void receiveFrom(final FrameImage image) {
+        frames = image;
     }
 
     /** Announces a fetch, {@link FrameSource#announce}. */
@@ -111,7 +117,8 @@ final class FrameRequests implements FrameHandler {
         return !isFetching;
     }
 
-    private int request() {
+    /** Sends the next request, if there is one, and returns the work done. */
+    int request() {
         final Fetch fetch = fetches[0].requestedCount < fetches[0].count ? fetches[0] : fetches[1];
         if (fetch.requestedCount >= fetch.count || session.flush() == 0) {
             return 0;

@@ -110,8 +110,28 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
      *     reason.
      */
     public StoreClient(final SessionContext context, final SessionEndpoint endpoint, final IdleStrategy idle) {
+        this(context, endpoint, idle, null);
+    }
+
+    /**
+     * Connects to a served store, and requests a frame together with the handshake. This saves a round trip.
+     *
+     * @param context  of the caller's thread.
+     * @param endpoint of the store, {@link SessionEndpoint#to}.
+     * @param idle     called while the source waits; if it throws, the call ends.
+     * @param first    digest of the frame, or null. The first request of the caller must be a {@link #get} of this frame.
+     * @throws SessionException if no store is served there, or if the server refuses this peer.
+     */
+    public StoreClient(
+            final SessionContext context, final SessionEndpoint endpoint, final IdleStrategy idle, final Digest first) {
         this.idle = idle;
         session = new ClientSession(context, PeerProtocol.PROTOCOL, endpoint, null, new Replies());
+        frames = new FrameRequests(session);
+        if (first != null) {
+            final long digest = arena.allocate(DIGEST_LENGTH, Long.BYTES).address();
+            first.write(digest);
+            frames.announce(digest, 1);
+        }
         try {
             while (!session.isOpen()) {
                 idle.idle(poll());
@@ -121,14 +141,12 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
                 session.close();
             }
         }
-        frames = new FrameRequests(
-                session,
-                new FrameImage(
-                        session.frameImage(),
-                        () -> new FrameVerifier(context.kernels(), session.peerSuite()),
-                        0,
-                        null,
-                        context.totals()));
+        frames.receiveFrom(new FrameImage(
+                session.frameImage(),
+                () -> new FrameVerifier(context.kernels(), session.peerSuite()),
+                0,
+                null,
+                context.totals()));
     }
 
     /**
@@ -174,6 +192,9 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
 
     @Override
     public void announce(final long digests, final int count) {
+        if (isBroken) {
+            return; // the fetch reports it
+        }
         if (!isSingleAnnounced && isSingle(digests, count)) {
             isSingleAnnounced = true;
             return;
@@ -359,6 +380,11 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
 
     /** Receives the replies. The session must have no other work, because the calls wait for it. */
     private final class Replies implements SessionHandler {
+        @Override
+        public void onOpen() {
+            frames.request();
+        }
+
         @Override
         public int onTurn() {
             session.flush();

@@ -22,6 +22,7 @@ import io.venation.store.FrameSource;
 import io.venation.store.MappedFrameStore;
 import io.venation.store.Scrub;
 import io.venation.transfer.TestLink;
+import io.venation.transfer.Turns;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class StoreClientTest {
@@ -57,6 +59,44 @@ class StoreClientTest {
     private static void waitFor(final BooleanSupplier condition) throws InterruptedException {
         while (!condition.getAsBoolean()) { // the test's timeout ends it
             Thread.sleep(1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldRequestTheFirstFrameWithTheHandshake(final boolean isStored) throws Exception {
+        final Digest root = TestServe.fill(folder.resolve("source"), 1, 100);
+        final Digest first = isStored ? root : Digest.of();
+        try (TestServe serve = new TestServe(TestLink.Channel.UDP_1440, folder.resolve("source"), LIMIT);
+                Arena arena = Arena.ofConfined()) {
+            serve.peer(first).close();
+            Turns.until(() -> !serve.ended.isEmpty());
+            assertEquals(1, serve.ended.getFirst().questions(), "the caller has requested nothing");
+
+            try (StoreClient peer = serve.peer(first)) {
+                final long digest = arena.allocate(32).address();
+                first.write(digest);
+                assertEquals(isStored, peer.get(digest) != FrameSource.NOT_FOUND);
+                assertEquals(List.of(root), peer.roots());
+            }
+            Turns.until(() -> serve.ended.size() == 2);
+            assertEquals(2, serve.ended.getLast().questions(), "the frame is requested once");
+        }
+    }
+
+    @Test
+    void shouldReportTheEndOfItsSessionAlthoughFetchesAreAnnounced() throws Exception {
+        TestServe.fill(folder.resolve("source"), 1, 100);
+        try (TestServe serve = new TestServe(TestLink.Channel.IPC, folder.resolve("source"), LIMIT);
+                StoreClient peer = serve.peer();
+                Arena arena = Arena.ofConfined()) {
+            final long digest = arena.allocate(32).address();
+            peer.announce(digest, 1);
+            peer.announce(digest, 1);
+            serve.stop();
+            assertThrows(SessionException.class, () -> peer.fetch(digest, 1, (index, frame) -> {}));
+            peer.announce(digest, 1);
+            assertThrows(SessionException.class, () -> peer.fetch(digest, 1, (index, frame) -> {}));
         }
     }
 

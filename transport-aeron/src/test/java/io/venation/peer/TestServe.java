@@ -102,7 +102,12 @@ final class TestServe implements AutoCloseable {
     }
 
     StoreClient peer() {
-        return new StoreClient(context(TestServe::slowNanos), peerEndpoint, new SleepingMillisIdleStrategy(1));
+        return peer(null);
+    }
+
+    /** Connects, and requests a frame with the handshake. */
+    StoreClient peer(final Digest first) {
+        return new StoreClient(context(TestServe::slowNanos), peerEndpoint, new SleepingMillisIdleStrategy(1), first);
     }
 
     SessionContext context(final NanoClock clock) {
