@@ -16,7 +16,7 @@ public final class JvmFlags {
     private JvmFlags() {}
 
     /**
-     * Checks the flags that Agrona needs. The media driver calls this before it opens.
+     * Checks the flags that Agrona needs. The media driver calls this before it opens, and {@link OffHeap} at its first use.
      *
      * @throws IllegalStateException if flags are missing. The message is one line with the missing flags.
      */

@@ -15,7 +15,8 @@ import org.agrona.UnsafeApi;
  * not check addresses: a wrong address crashes the JVM. The caller must keep the memory alive during the call.
  *
  * <p>The class uses Agrona's {@link UnsafeApi}, and so needs the flag of {@link JvmFlags#require}. An access through a {@link
- * MemorySegment} takes several times as long until the JVM has optimised the caller.
+ * MemorySegment} takes several times as long until the JVM has optimised the caller. Without the flag, the first use throws an
+ * {@link ExceptionInInitializerError} whose cause names the flag.
  */
 public final class OffHeap {
     private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);

@@ -340,7 +340,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             if (overRuns.get() == overRunCount || !image.hasReached(header)) {
                 return result;
             }
-            // Padding has ended after the window. Aeron ignores heartbeats there, so it would end the stream
+            // The padding ends beyond the window. Aeron ignores heartbeats there, so it would end the stream
             // while the subscriber pauses.
             image.writeLastPosition(header);
             return onSignOfLife(header, buffer, source, transportIndex);

@@ -170,8 +170,8 @@ final class ImageGuard {
     }
 
     /**
-     * Returns whether a heartbeat is at the end of the received data. Otherwise the sender can be ahead of the image. If it stays
-     * beyond the window, the image must end, because the sender may no longer have the missing data.
+     * Returns whether a heartbeat is at the end of the received data. A sender that is further ahead must not keep the image alive,
+     * because it may no longer have the missing data. If the last datagram was lost, only an {@link ImageLine} requests it again.
      */
     boolean hasReached(final DataHeaderFlyweight heartbeat) {
         return isStarted && position(heartbeat.termId(), heartbeat.termOffset()) == highestPosition;

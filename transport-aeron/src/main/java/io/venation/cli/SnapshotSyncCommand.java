@@ -135,7 +135,7 @@ final class SnapshotSyncCommand extends StorageCommand {
                 warnUnauthenticated();
             }
             final Optional<Suite> existing = MappedFrameStore.suite(target);
-            // for a new target, requireAny begins with the first root
+            // For a new target, requireAny begins with the first root. Request that frame with the handshake.
             final StoreSources.Source first =
                     sources.open(source, hasDigests && existing.isEmpty() ? Digest.parse(roots.getFirst()) : null);
             for (final String other : others) {
@@ -286,26 +286,26 @@ final class SnapshotSyncCommand extends StorageCommand {
     }
 
     private static void requireAny(final Collection<Digest> wanted, final StoreSources sources) {
+        FrameSourceException failure = null;
         try (Arena arena = Arena.ofConfined()) {
             for (final Digest root : wanted) {
                 final long digest = StoredPath.write(root, arena);
                 for (final FrameSource source : sources.frames()) {
-                    if (isIn(source, digest)) {
-                        return;
+                    try {
+                        if (source.get(digest) != FrameSource.NOT_FOUND) {
+                            return;
+                        }
+                    } catch (final FrameSourceException e) { // another source may have the frame
+                        failure = failure == null ? e : failure;
                     }
                 }
             }
         }
+        if (failure != null) {
+            throw failure;
+        }
         throw new CommandFailure("frame " + wanted.iterator().next()
                 + ": missing in all sources. List the roots of a source: venation store ls --store DIR");
-    }
-
-    private static boolean isIn(final FrameSource source, final long digest) {
-        try {
-            return source.get(digest) != FrameSource.NOT_FOUND;
-        } catch (final FrameSourceException _) {
-            return false; // another source may have the frame
-        }
     }
 
     private StoreReconciliation.Result reconcile(

@@ -85,11 +85,11 @@ final class StoreSources implements AutoCloseable {
         return open(name, null);
     }
 
-    /** Opens a store. If a digest is given, the caller must first get that frame. A peer then sends it without delay. */
-    Source open(final String name, final Digest first) throws IOException {
+    /** Opens a store. If {@code firstFrame} is not null, it is requested with the handshake. The first call must be a {@code get} of it. */
+    Source open(final String name, final Digest firstFrame) throws IOException {
         final HostPort peer = peer(name, network);
         if (peer != null) {
-            return opened(open(name, peer, first));
+            return opened(open(name, peer, firstFrame));
         }
         final Path directory = RawText.path(name);
         final Suite suite = StoreOpener.suite(directory);
@@ -102,7 +102,7 @@ final class StoreSources implements AutoCloseable {
         return source;
     }
 
-    private Source open(final String name, final HostPort peer, final Digest first) throws IOException {
+    private Source open(final String name, final HostPort peer, final Digest firstFrame) throws IOException {
         final KeyDirectory keys = network.keys(peer, null);
         final SessionEndpoint endpoint = SessionEndpoint.to(
                         peer.host(), peer.port(), 0, Long.MAX_VALUE, receivePort.port())
@@ -125,7 +125,7 @@ final class StoreSources implements AutoCloseable {
                     SessionContext.of(driver.aeron(), command.kernels(), keys == null ? null : nodes),
                     endpoint,
                     new Waiting(driver.newIdleStrategy()),
-                    first);
+                    firstFrame);
             return new Source(name, frames, frames.suite());
         } catch (final AeronException e) {
             throw new CommandFailure(name + ": " + e.getMessage(), e);

@@ -40,7 +40,7 @@ public final class LowPriority {
      * Lowers the priority of the JVM's optimising compiler until the process ends. That compiler takes about two seconds of
      * processor time at the start of a transfer. If the machine has no free core, it would otherwise delay the datagrams.
      *
-     * <p>With four or more cores, the JVM can start more compiler threads later. They have the priority of the thread that starts them.
+     * <p>With four or more cores, the JVM can start more compiler threads later. These can have the normal priority.
      */
     public static void lowerCompiler() {
         if (!IS_LINUX) {

@@ -70,7 +70,7 @@ final class FrameRequests implements FrameHandler {
         this.session = session;
     }
 
-    /** Sets the stream of the frames. Before that, fetches can be announced and requested, but not begun. */
+    /** Sets the stream of the frames. {@link #announce} and {@link #request} may be called earlier, {@link #begin} may not. */
     void receiveFrom(final FrameImage image) {
         frames = image;
     }

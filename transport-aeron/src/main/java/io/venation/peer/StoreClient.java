@@ -193,7 +193,7 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
     @Override
     public void announce(final long digests, final int count) {
         if (isBroken) {
-            return; // the fetch reports it
+            return; // the next fetch reports the failure
         }
         if (!isSingleAnnounced && isSingle(digests, count)) {
             isSingleAnnounced = true;

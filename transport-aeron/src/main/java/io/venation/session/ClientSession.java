@@ -224,7 +224,7 @@ public final class ClientSession extends Session {
 
     /**
      * Ends the session without a failure, and waits up to a second until the server knows. It can then free this client's
-     * place without a timeout. No request may be in progress.
+     * place without a timeout. The session drops the replies that it has not read.
      */
     public void leave() {
         if (isOpen()) {
@@ -232,6 +232,7 @@ public final class ClientSession extends Session {
             writer.end();
             final long startNs = context.clock().nanoTime();
             while (!reader.isEnded() && context.clock().nanoTime() - startNs < LEAVE_NS && writer.flush() >= 0) {
+                reader.discard(); // the stream ends after its last reply
                 LockSupport.parkNanos(LEAVE_PAUSE_NS);
             }
             finish();

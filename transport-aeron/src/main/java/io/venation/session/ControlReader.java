@@ -76,6 +76,11 @@ public final class ControlReader {
         return byteCount;
     }
 
+    /** Drops the messages that have arrived. Afterwards, no message can be verified. */
+    void discard() {
+        image.poll((buffer, offset, length, aeronHeader) -> {}, Integer.MAX_VALUE);
+    }
+
     public boolean isEnded() {
         return image.isClosed() || image.isEndOfStream();
     }

@@ -146,7 +146,7 @@ final class LineEndsTest {
             sender.receive(HeaderFlyweight.HDR_TYPE_SM);
             Turns.until(subscription::isConnected);
             final int quarter = sender.termLength / 4;
-            for (int i = 0; i < 5; i++) {
+            for (int i = 0; i < 5; i++) { // moves the subscriber into the second term
                 sender.termId = sender.initialTermId + i / 4;
                 sendPadding(sender, i % 4 * quarter, quarter);
                 final long position = (i + 1L) * quarter;
@@ -159,7 +159,7 @@ final class LineEndsTest {
             }
             sendPadding(sender, quarter, 3 * quarter);
 
-            sender.termId++;
+            sender.termId++; // only the second heartbeat is at the end of the padding
             for (final int termOffset : new int[] {FULL_LENGTH, 0, FULL_LENGTH}) {
                 sender.header(0, HeaderFlyweight.HDR_TYPE_DATA, 0, termOffset);
                 new DataHeaderFlyweight(sender.datagram).flags(DataHeaderFlyweight.BEGIN_END_AND_EOS_FLAGS);

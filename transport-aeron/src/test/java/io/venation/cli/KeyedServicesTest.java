@@ -58,6 +58,8 @@ final class KeyedServicesTest {
             final CommandRun refused = guest.run("snapshot", "sync", "site-a:" + port, path("none"));
             assertEquals(1, refused.exitCode(), refused::toString);
             assertTrue(refused.err().contains("not allowed"), refused::toString);
+            final CommandRun withRoot = guest.run("snapshot", "sync", "site-a:" + port, path("none"), "0".repeat(64));
+            assertTrue(withRoot.exitCode() == 1 && withRoot.err().contains("not allowed"), withRoot::toString);
             serve.waitFor(
                     () -> serve.out().contains("venation keys trust guest " + guest.id() + " --allow store-read"));
             serve.interrupt();

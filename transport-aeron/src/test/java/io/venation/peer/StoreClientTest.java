@@ -71,7 +71,7 @@ class StoreClientTest {
                 Arena arena = Arena.ofConfined()) {
             serve.peer(first).close();
             Turns.until(() -> !serve.ended.isEmpty());
-            assertEquals(1, serve.ended.getFirst().questions(), "the caller has requested nothing");
+            assertEquals(1, serve.ended.getFirst().questions(), "only the request of the handshake");
 
             try (StoreClient peer = serve.peer(first)) {
                 final long digest = arena.allocate(32).address();
