@@ -133,6 +133,7 @@ public final class ClientSession extends Session {
         try {
             openStreams();
         } catch (final AeronException e) { // this host may have no network at the moment
+            connection.requireNoFailure(); // a refusal removes the keys of the streams
             throw new SessionException(FailureCode.INTERRUPTED, e.getMessage());
         }
         progressed();

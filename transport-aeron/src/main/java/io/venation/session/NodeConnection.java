@@ -16,8 +16,8 @@ final class NodeConnection implements ConnectionHandler {
     private final DatagramPeer peer;
     private volatile boolean isReady;
     private volatile boolean hasEnded;
-    /** Reason for the end, or null if a process has closed the connection. Written before {@link #hasEnded}. */
-    private SessionException failure;
+    /** Reason for the end, or null if a process has closed the connection. Written before the keys are removed. */
+    private volatile SessionException failure;
 
     /**
      * Creates a connection without keys.
@@ -43,10 +43,10 @@ final class NodeConnection implements ConnectionHandler {
 
     @Override
     public void onEnd(final String reason, final boolean isTemporary) {
-        keys.remove(peer);
         failure = reason == null
                 ? null
                 : new SessionException(isTemporary ? FailureCode.INTERRUPTED : FailureCode.FAILED, reason);
+        keys.remove(peer);
         hasEnded = true;
     }
 
@@ -71,7 +71,7 @@ final class NodeConnection implements ConnectionHandler {
      * @throws SessionException with the reason.
      */
     void requireNoFailure() {
-        if (hasEnded && failure != null) {
+        if (failure != null) {
             throw new SessionException(failure.code(), failure.getMessage());
         }
     }
