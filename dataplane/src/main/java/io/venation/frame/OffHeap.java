@@ -14,9 +14,8 @@ import org.agrona.UnsafeApi;
  * <p>All methods allow any thread and any alignment. Access is plain (unordered) and allocates nothing. The methods do
  * not check addresses: a wrong address crashes the JVM. The caller must keep the memory alive during the call.
  *
- * <p>The class uses Agrona's {@link UnsafeApi}, and so needs the flag of {@link JvmFlags#require}. An access through a {@link
- * MemorySegment} takes several times as long until the JVM has optimised the caller. Without the flag, the first use throws an
- * {@link ExceptionInInitializerError} whose cause names the flag.
+ * <p>The class uses Agrona's {@link UnsafeApi}, because a {@link MemorySegment} is several times slower until the JVM has optimised the
+ * caller. Agrona needs a JVM flag. If it is missing, the first use throws an {@link ExceptionInInitializerError} whose cause names it.
  */
 public final class OffHeap {
     private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);

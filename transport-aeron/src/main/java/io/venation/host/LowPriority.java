@@ -32,7 +32,8 @@ public final class LowPriority {
     /** Gives the calling platform thread the lowest priority until it ends. */
     static void begin() {
         if (IS_LINUX) {
-            set(SELF, LOWEST);
+            final int result = set(SELF, LOWEST);
+            assert result == 0;
         }
     }
 
@@ -73,15 +74,15 @@ public final class LowPriority {
         }
     }
 
-    /** Ignores a failure: the thread has ended, or the system does not allow the call. */
-    private static void set(final int threadId, final int niceness) {
+    /** Returns 0, or -1 if the thread has ended or the system does not allow the call. */
+    private static int set(final int threadId, final int niceness) {
         final Linker linker = Linker.nativeLinker();
         final MethodHandle setPriority = linker.downcallHandle(
                 linker.defaultLookup().findOrThrow("setpriority"),
                 FunctionDescriptor.of(
                         ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
         try {
-            final int _ = (int) setPriority.invokeExact(PRIO_PROCESS, threadId, niceness);
+            return (int) setPriority.invokeExact(PRIO_PROCESS, threadId, niceness);
         } catch (final RuntimeException | Error e) {
             throw e;
         } catch (final Throwable e) {
