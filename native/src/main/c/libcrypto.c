@@ -4,6 +4,7 @@
 #include <jni.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #define ENTRY(name) Java_io_venation_nativehash_LibCrypto_##name
 #define UNUSED (void)environment, (void)type
@@ -62,35 +63,39 @@ JNIEXPORT void JNICALL ENTRY(freeKey)(JNIEnv *environment, jclass type, jlong co
     EVP_CIPHER_CTX_free((void *)(uintptr_t)context);
 }
 
-/* Encrypts or decrypts the contents between the nonce and the tag, in place. */
-static jboolean apply(void *context, uint8_t *nonce, int length, int direction)
+/* Encrypts or decrypts the input. The nonce and the tag belong to the message. */
+static jboolean apply(void *context, uint8_t *message, const uint8_t *in, uint8_t *out, int length, int direction)
 {
     if (length < 0) {
         return JNI_FALSE;
     }
-    uint8_t *contents = nonce + NONCE_LENGTH;
-    uint8_t *tag = contents + length;
+    uint8_t *tag = message + NONCE_LENGTH + length;
     int written = 0;
     int rest = 0;
-    if (EVP_CipherInit_ex(context, NULL, NULL, NULL, nonce, direction) == 1
+    if (EVP_CipherInit_ex(context, NULL, NULL, NULL, message, direction) == 1
         && (direction == ENCRYPT || EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_AEAD_SET_TAG, TAG_LENGTH, tag) == 1)
-        && EVP_CipherUpdate(context, contents, &written, contents, length) == 1 && written == length
+        && EVP_CipherUpdate(context, out, &written, in, length) == 1 && written == length
         && EVP_CipherFinal_ex(context, tag, &rest) == 1 && rest == 0
         && (direction == DECRYPT || EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_AEAD_GET_TAG, TAG_LENGTH, tag) == 1)) {
         return JNI_TRUE;
     }
+    memset(out, 0, (size_t)length); /* OpenSSL writes the contents before it checks the tag */
     ERR_clear_error(); /* other users of OpenSSL in this thread must not find this error */
     return JNI_FALSE;
 }
 
-JNIEXPORT jboolean JNICALL ENTRY(encrypt)(JNIEnv *environment, jclass type, jlong context, jlong message, jint length)
+JNIEXPORT jboolean JNICALL ENTRY(encrypt)(JNIEnv *environment, jclass type, jlong context, jlong contents, jint length,
+                                          jlong message)
 {
     UNUSED;
-    return apply((void *)(uintptr_t)context, (uint8_t *)(uintptr_t)message, length, ENCRYPT);
+    uint8_t *bytes = (uint8_t *)(uintptr_t)message;
+    return apply((void *)(uintptr_t)context, bytes, (const uint8_t *)(uintptr_t)contents, bytes + NONCE_LENGTH, length, ENCRYPT);
 }
 
-JNIEXPORT jboolean JNICALL ENTRY(decrypt)(JNIEnv *environment, jclass type, jlong context, jlong message, jint length)
+JNIEXPORT jboolean JNICALL ENTRY(decrypt)(JNIEnv *environment, jclass type, jlong context, jlong message, jint length,
+                                          jlong contents)
 {
     UNUSED;
-    return apply((void *)(uintptr_t)context, (uint8_t *)(uintptr_t)message, length, DECRYPT);
+    uint8_t *bytes = (uint8_t *)(uintptr_t)message;
+    return apply((void *)(uintptr_t)context, bytes, bytes + NONCE_LENGTH, (uint8_t *)(uintptr_t)contents, length, DECRYPT);
 }

@@ -12,7 +12,7 @@ import java.util.NoSuchElementException;
 /**
  * Calls AES-256-GCM of the system's OpenSSL 3 or 1.1.1. It is fast from the first call, and allocates nothing in the heap.
  *
- * <p>A message is a nonce of 12 bytes, the contents, and a tag of 16 bytes. The contents are changed in place.
+ * <p>A message is a nonce of 12 bytes, the encrypted contents, and a tag of 16 bytes. The plain contents must not overlap it.
  *
  * <p>Check {@link #isAvailable()} before all other calls. <b>The caller checks the addresses.</b> A wrong address crashes the JVM.
  * Any thread may call these methods, but only one at a time for each key.
@@ -32,7 +32,6 @@ public final class LibCrypto {
             "EVP_CipherFinal_ex");
 
     private static final int KEY_LENGTH = 32;
-    private static final int NONCE_LENGTH = 12;
     /** Test case 14 of the GCM specification: key, nonce and 16 bytes of contents are zeros. */
     private static final String KNOWN_ANSWER =
             "000000000000000000000000" + "cea7403d4d606b6e074ec5d3baf39d18" + "d0d1c8a799996bf0265b98b5d48ab919";
@@ -59,14 +58,14 @@ public final class LibCrypto {
         final byte[] expected = HexFormat.of().parseHex(KNOWN_ANSWER);
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment message = arena.allocate(expected.length);
-            final long address = message.address();
+            final MemorySegment contents = arena.allocate(KNOWN_LENGTH);
             final long key = newKey(arena.allocate(KEY_LENGTH).address());
             final boolean isRight = key != 0
-                    && encrypt(key, address, KNOWN_LENGTH)
+                    && encrypt(key, contents.address(), KNOWN_LENGTH, message.address())
                     && Arrays.equals(expected, message.toArray(ValueLayout.JAVA_BYTE))
-                    && decrypt(key, address, KNOWN_LENGTH)
-                    && message.toArray(ValueLayout.JAVA_BYTE)[NONCE_LENGTH] == 0
-                    && !decrypt(key, address, KNOWN_LENGTH); // the tag is not that of the decrypted contents
+                    && decrypt(key, message.address(), KNOWN_LENGTH, contents.fill((byte) 1).address())
+                    && contents.get(ValueLayout.JAVA_BYTE, 0) == 0
+                    && !decrypt(key, message.fill((byte) 0).address(), KNOWN_LENGTH, contents.address());
             freeKey(key);
             return isRight;
         }
@@ -106,22 +105,24 @@ public final class LibCrypto {
     public static native void freeKey(long key);
 
     /**
-     * Encrypts the contents of a message, and writes its tag.
+     * Writes the encrypted contents and the tag of a message.
      *
-     * @param key     from {@link #newKey}.
-     * @param message address of the nonce.
-     * @param length  of the contents, ≥ 0.
+     * @param key      from {@link #newKey}.
+     * @param contents address of the plain contents.
+     * @param length   of the contents, ≥ 0.
+     * @param message  address of the nonce.
      * @return false if OpenSSL has failed. The message must then not be sent.
      */
-    public static native boolean encrypt(long key, long message, int length);
+    public static native boolean encrypt(long key, long contents, int length, long message);
 
     /**
      * Decrypts the contents of a message, and checks its tag.
      *
-     * @param key     from {@link #newKey}.
-     * @param message address of the nonce.
-     * @param length  of the contents, ≥ 0.
-     * @return false if the tag does not match. The contents must then not be used.
+     * @param key      from {@link #newKey}.
+     * @param message  address of the nonce.
+     * @param length   of the contents, ≥ 0.
+     * @param contents address that receives the plain contents.
+     * @return false if the tag does not match. The plain contents are zeros then.
      */
-    public static native boolean decrypt(long key, long message, int length);
+    public static native boolean decrypt(long key, long message, int length, long contents);
 }

@@ -4,8 +4,9 @@ import io.venation.nativehash.LibCrypto;
 import java.nio.ByteBuffer;
 
 /**
- * Encrypts and decrypts datagrams in place, with one AES-256 key. A datagram has the {@link DatagramLayout}, and begins at index 0
- * of a direct buffer. Position and limit of the buffer do not change, and the limit must include the tag. One thread.
+ * Encrypts and decrypts datagrams with one AES-256 key. A datagram has the {@link DatagramLayout}, and begins at index 0 of its
+ * buffer. Its plain contents are in another buffer. Both buffers are direct. Their positions and limits do not change, and all
+ * bytes must be before the limits. One thread.
  */
 sealed interface AesGcm permits JdkAesGcm, OpenSslAesGcm {
     /** If this system property is {@code true}, the JDK's provider encrypts even if the system has OpenSSL. */
@@ -21,11 +22,15 @@ sealed interface AesGcm permits JdkAesGcm, OpenSslAesGcm {
         return usesOpenSsl() ? new OpenSslAesGcm(key) : new JdkAesGcm(key);
     }
 
-    /** Encrypts the contents behind the nonce, which have this length, and writes the tag. */
-    void encrypt(ByteBuffer datagram, int length);
+    /** Encrypts the remaining bytes of the contents into a datagram that has its nonce, and writes the tag. */
+    void encrypt(ByteBuffer contents, ByteBuffer datagram);
 
-    /** Decrypts the contents, which have this length. Returns false if the tag does not match; they must then not be used. */
-    boolean decrypt(ByteBuffer datagram, int length);
+    /**
+     * Decrypts a datagram whose contents have this length. Writes them from index 0 on.
+     *
+     * @return false if the tag does not match. The buffer of the contents then has no bytes of this datagram.
+     */
+    boolean decrypt(ByteBuffer datagram, int length, ByteBuffer contents);
 
     /** Frees memory outside the heap now. Otherwise the garbage collector does that. The key must not be used afterwards. */
     default void free() {}

@@ -33,10 +33,11 @@ public final class CipherWarmUp {
         final SendKey sender = new SendKey(0, key, Long.MAX_VALUE);
         final AesGcm receiver = AesGcm.of(key);
         final ByteBuffer datagram = DatagramCipher.newBuffer();
+        final ByteBuffer contents = DatagramCipher.newBuffer();
         for (int i = 0; i < COUNT; i++) {
             final int length = i % LONG_INTERVAL == 0 ? LONG_LENGTH : SHORT_LENGTH;
-            sender.encrypt(datagram, length, 0);
-            receiver.decrypt(datagram, length);
+            sender.encrypt(contents.limit(length), datagram, 0);
+            receiver.decrypt(datagram, length, contents);
         }
     }
 }

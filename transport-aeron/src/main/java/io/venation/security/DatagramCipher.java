@@ -56,7 +56,7 @@ public final class DatagramCipher {
     /**
      * Encrypts a datagram.
      *
-     * @param message from its position to its limit, which do not change.
+     * @param message direct, from its position to its limit, which do not change.
      * @param peer    to send it to, or null.
      * @return the encrypted datagram, {@link DatagramLayout#OVERHEAD} bytes longer, valid until the next call; null if
      *     there are no keys for the peer.
@@ -66,10 +66,8 @@ public final class DatagramCipher {
         if (key == null) {
             return null;
         }
-        final int length = message.remaining();
-        encrypted.clear().put(DatagramLayout.NONCE_LENGTH, message, message.position(), length);
-        key.encrypt(encrypted, length, clock.nanoTime());
-        return encrypted.limit(length + DatagramLayout.OVERHEAD);
+        key.encrypt(message, encrypted.clear(), clock.nanoTime());
+        return encrypted.limit(message.remaining() + DatagramLayout.OVERHEAD);
     }
 
     /**
@@ -86,7 +84,7 @@ public final class DatagramCipher {
     /**
      * Receives a datagram from the socket and decrypts it. Datagrams that fail are dropped and counted.
      *
-     * @param buffer receives the datagram. Its position is the length then.
+     * @param buffer direct; receives the datagram. Its position is the length then.
      * @return the source with its peer, a {@link PeerAddress}; null if no datagram has arrived.
      */
     public InetSocketAddress receive(final ByteBuffer buffer) {
@@ -105,7 +103,7 @@ public final class DatagramCipher {
     /**
      * Decrypts a datagram in its place. Counts it if that fails.
      *
-     * @param buffer contains the datagram up to its position, which is the length of the contents then.
+     * @param buffer direct; contains the datagram up to its position, which is the length of the contents then.
      * @return false if the datagram is forged or repeated.
      */
     public boolean decrypt(final ByteBuffer buffer) {
@@ -113,19 +111,17 @@ public final class DatagramCipher {
         return decrypt(buffer.position(), buffer);
     }
 
-    /** Decrypts {@link #datagram}, which has this length. Copies the contents to the buffer only if they are genuine. */
+    /** Decrypts {@link #datagram}, which has this length. If it is genuine, the buffer has its contents up to the position. */
     private boolean decrypt(final int length, final ByteBuffer buffer) {
         final int plainLength = length - DatagramLayout.OVERHEAD;
-        final ReceiveKey key =
-                plainLength < 0 ? null : keys.receiveKey(datagram.getInt(DatagramLayout.KEY_NUMBER_OFFSET));
-        if (key == null || key.isForSender() != isSender || !key.decrypt(datagram, plainLength)) {
+        final boolean fits = plainLength >= 0 && plainLength <= buffer.capacity();
+        final ReceiveKey key = fits ? keys.receiveKey(datagram.getInt(DatagramLayout.KEY_NUMBER_OFFSET)) : null;
+        if (key == null || key.isForSender() != isSender || !key.decrypt(datagram, plainLength, buffer.clear())) {
             refusals.increment();
             return false;
         }
         lastKey = key;
-        buffer.clear()
-                .put(0, datagram, DatagramLayout.NONCE_LENGTH, plainLength)
-                .position(plainLength);
+        buffer.position(plainLength);
         return true;
     }
 

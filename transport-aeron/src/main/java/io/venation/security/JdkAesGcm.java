@@ -33,30 +33,33 @@ final class JdkAesGcm implements AesGcm {
     }
 
     @Override
-    public void encrypt(final ByteBuffer datagram, final int length) {
+    public void encrypt(final ByteBuffer contents, final ByteBuffer datagram) {
+        final Copies copies = COPIES.get();
+        final int length = contents.remaining();
+        datagram.get(0, copies.input, 0, NONCE_LENGTH);
+        contents.get(contents.position(), copies.input, NONCE_LENGTH, length);
         try {
-            apply(Cipher.ENCRYPT_MODE, datagram, length);
+            datagram.put(NONCE_LENGTH, copies.output, 0, apply(Cipher.ENCRYPT_MODE, copies, length));
         } catch (final GeneralSecurityException e) {
             throw new IllegalStateException("cannot encrypt a datagram", e);
         }
     }
 
     @Override
-    public boolean decrypt(final ByteBuffer datagram, final int length) {
+    public boolean decrypt(final ByteBuffer datagram, final int length, final ByteBuffer contents) {
+        final Copies copies = COPIES.get();
+        datagram.get(0, copies.input, 0, length + DatagramLayout.OVERHEAD);
         try {
-            apply(Cipher.DECRYPT_MODE, datagram, length + TAG_LENGTH);
+            contents.put(0, copies.output, 0, apply(Cipher.DECRYPT_MODE, copies, length + TAG_LENGTH));
             return true;
         } catch (final GeneralSecurityException _) {
             return false;
         }
     }
 
-    private void apply(final int mode, final ByteBuffer datagram, final int inputLength)
-            throws GeneralSecurityException {
-        final Copies copies = COPIES.get();
-        datagram.get(0, copies.input, 0, NONCE_LENGTH + inputLength);
+    /** Encrypts or decrypts the input, which follows its nonce. Returns the length of the output. */
+    private int apply(final int mode, final Copies copies, final int inputLength) throws GeneralSecurityException {
         cipher.init(mode, key, new GCMParameterSpec(Byte.SIZE * TAG_LENGTH, copies.input, 0, NONCE_LENGTH));
-        final int outputLength = cipher.doFinal(copies.input, NONCE_LENGTH, inputLength, copies.output, 0);
-        datagram.put(NONCE_LENGTH, copies.output, 0, outputLength);
+        return cipher.doFinal(copies.input, NONCE_LENGTH, inputLength, copies.output, 0);
     }
 }

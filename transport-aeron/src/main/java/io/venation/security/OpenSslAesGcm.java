@@ -34,9 +34,12 @@ final class OpenSslAesGcm implements AesGcm {
     }
 
     @Override
-    public void encrypt(final ByteBuffer datagram, final int length) {
-        final boolean isEncrypted = LibCrypto.encrypt(key, address(datagram, length), length);
+    public void encrypt(final ByteBuffer contents, final ByteBuffer datagram) {
+        final int length = contents.remaining();
+        final boolean isEncrypted = LibCrypto.encrypt(
+                key, BufferUtil.address(contents) + contents.position(), length, address(datagram, length));
         Reference.reachabilityFence(this);
+        Reference.reachabilityFence(contents);
         Reference.reachabilityFence(datagram);
         if (!isEncrypted) {
             throw new IllegalStateException("cannot encrypt a datagram");
@@ -44,9 +47,12 @@ final class OpenSslAesGcm implements AesGcm {
     }
 
     @Override
-    public boolean decrypt(final ByteBuffer datagram, final int length) {
-        final boolean isGenuine = LibCrypto.decrypt(key, address(datagram, length), length);
+    public boolean decrypt(final ByteBuffer datagram, final int length, final ByteBuffer contents) {
+        Objects.checkFromIndexSize(0, length, contents.limit());
+        final boolean isGenuine =
+                LibCrypto.decrypt(key, address(datagram, length), length, BufferUtil.address(contents));
         Reference.reachabilityFence(this);
+        Reference.reachabilityFence(contents);
         Reference.reachabilityFence(datagram);
         return isGenuine;
     }

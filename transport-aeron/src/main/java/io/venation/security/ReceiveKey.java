@@ -49,16 +49,17 @@ final class ReceiveKey {
     }
 
     /**
-     * Decrypts a datagram in its place.
+     * Decrypts a datagram.
      *
      * @param datagram direct and little-endian.
      * @param length   of the contents.
+     * @param contents direct; receives them from index 0 on.
      * @return false if the datagram is forged, repeated or too old.
      */
-    boolean decrypt(final ByteBuffer datagram, final int length) {
+    boolean decrypt(final ByteBuffer datagram, final int length, final ByteBuffer contents) {
         final long counter = datagram.getLong(DatagramLayout.COUNTER_OFFSET);
         final ChainKey key = key(counter >>> DatagramLayout.KEY_BITS);
-        if (key == null || !key.cipher().decrypt(datagram, length)) {
+        if (key == null || !key.cipher().decrypt(datagram, length, contents)) {
             return false;
         }
         while (current.index() < key.index()) {

@@ -29,16 +29,16 @@ final class SendKey {
     }
 
     /**
-     * Encrypts a datagram in its place.
+     * Encrypts a datagram.
      *
-     * @param datagram direct and little-endian, with the contents after {@link DatagramLayout#NONCE_LENGTH} bytes.
-     * @param length   of the contents.
+     * @param contents direct, from its position to its limit.
+     * @param datagram receives the result; direct and little-endian.
      * @param nowNs    the time.
      */
-    void encrypt(final ByteBuffer datagram, final int length, final long nowNs) {
+    void encrypt(final ByteBuffer contents, final ByteBuffer datagram, final long nowNs) {
         datagram.putInt(DatagramLayout.KEY_NUMBER_OFFSET, number);
         datagram.putLong(DatagramLayout.COUNTER_OFFSET, nextCounter(nowNs));
-        key.cipher().encrypt(datagram, length);
+        key.cipher().encrypt(contents, datagram);
     }
 
     /** Returns the counter of the next datagram, and changes the key if it is time. */

@@ -73,18 +73,22 @@ final class AesGcmTest {
                 .toArray()) {
             final String context = "seed=" + SEED + " length=" + length;
             final byte[] plain = bytes(length + DatagramLayout.OVERHEAD + GUARD_LENGTH);
-            final ByteBuffer datagram = direct(plain);
-            sender.encrypt(datagram, length);
+            final ByteBuffer datagram = direct(plain).put(12, new byte[length]);
+            sender.encrypt(direct(plain).position(12).limit(12 + length), datagram);
             final byte[] encrypted = expected(plain, length);
             assertArrayEquals(encrypted, array(datagram), context);
 
             final byte[] forged = encrypted.clone();
             forged[random.nextInt(length + DatagramLayout.OVERHEAD)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
-            assertFalse(receiver.decrypt(direct(forged), length), context);
+            final byte[] received = new byte[length + GUARD_LENGTH];
+            Arrays.fill(received, length, received.length, (byte) 1);
+            final ByteBuffer contents = direct(received);
+            assertFalse(receiver.decrypt(direct(forged), length, contents), context);
+            assertArrayEquals(received, array(contents), context);
 
-            assertTrue(receiver.decrypt(datagram, length), context);
-            System.arraycopy(encrypted, 12 + length, plain, 12 + length, DatagramLayout.TAG_LENGTH);
-            assertArrayEquals(plain, array(datagram), context);
+            assertTrue(receiver.decrypt(datagram, length, contents), context);
+            System.arraycopy(plain, 12, received, 0, length);
+            assertArrayEquals(received, array(contents), context);
         }
     }
 
@@ -92,13 +96,18 @@ final class AesGcmTest {
     void shouldKeepTheNativeCodeInsideTheBuffer() {
         final AesGcm cipher = cipher(true);
         final ByteBuffer datagram = ByteBuffer.allocateDirect(100);
-        for (final int length : new int[] {-1, 100 - DatagramLayout.OVERHEAD + 1, Integer.MAX_VALUE}) {
-            assertThrows(IndexOutOfBoundsException.class, () -> cipher.encrypt(datagram, length));
-            assertThrows(IndexOutOfBoundsException.class, () -> cipher.decrypt(datagram, length));
+        final int tooLong = 100 - DatagramLayout.OVERHEAD + 1;
+        final ByteBuffer contents = ByteBuffer.allocateDirect(tooLong);
+        assertThrows(IndexOutOfBoundsException.class, () -> cipher.encrypt(contents, datagram));
+        for (final int length : new int[] {-1, tooLong, Integer.MAX_VALUE}) {
+            assertThrows(IndexOutOfBoundsException.class, () -> cipher.decrypt(datagram, length, contents));
         }
-        assertThrows(IllegalArgumentException.class, () -> cipher.encrypt(ByteBuffer.allocate(100), 1));
+        assertThrows(IndexOutOfBoundsException.class, () -> cipher.decrypt(datagram, 2, contents.limit(1)));
+        assertThrows(IllegalArgumentException.class, () -> cipher.encrypt(contents, ByteBuffer.allocate(100)));
+        assertThrows(IllegalArgumentException.class, () -> cipher.encrypt(ByteBuffer.allocate(1), datagram));
+        assertThrows(IllegalArgumentException.class, () -> cipher.decrypt(datagram, 1, ByteBuffer.allocate(1)));
         cipher.free();
-        assertThrows(IllegalStateException.class, () -> cipher.decrypt(datagram, 1));
+        assertThrows(IllegalStateException.class, () -> cipher.decrypt(datagram, 1, contents));
     }
 
     @Test

@@ -75,7 +75,7 @@ class ConnectedDatagramsTest {
     private boolean isReceived(
             final DatagramKeys from, final DatagramPeer peer, final DatagramKeys to, final boolean isSender) {
         final ByteBuffer encrypted = new DatagramCipher(from, isSender, this::take, SystemNanoClock.INSTANCE, refusals)
-                .encrypt(ByteBuffer.wrap(new byte[] {1, 2, 3}), peer);
+                .encrypt(ByteBuffer.allocateDirect(3).put(0, new byte[] {1, 2, 3}), peer);
         if (encrypted == null) {
             return false;
         }

@@ -90,7 +90,7 @@ final class DatagramCipherTest {
     }
 
     private static byte[] encrypt(final DatagramCipher cipher, final DatagramPeer peer, final byte[] plain) {
-        final ByteBuffer encrypted = cipher.encrypt(ByteBuffer.wrap(plain), peer);
+        final ByteBuffer encrypted = cipher.encrypt(ByteBuffer.allocateDirect(plain.length).put(0, plain), peer);
         final byte[] datagram = new byte[encrypted.remaining()];
         encrypted.get(datagram);
         return datagram;
@@ -184,6 +184,12 @@ final class DatagramCipherTest {
     }
 
     @Test
+    void shouldDropADatagramThatIsLongerThanTheBuffer() {
+        assertNull(receive(serverReceiver, encrypt(clientSender, server, bytes(buffer.capacity() + 1))));
+        assertNotNull(receive(serverReceiver, encrypt(clientSender, server, bytes(buffer.capacity()))));
+    }
+
+    @Test
     void shouldDropRepeatedReflectedAndMisdirectedDatagrams() {
         final byte[] datagram = encrypt(clientSender, server, bytes(40));
         for (final DatagramCipher cipher : new DatagramCipher[] {clientSender, clientReceiver, serverSender}) {
@@ -246,14 +252,14 @@ final class DatagramCipherTest {
         for (int i = 1; i < 1 << 23; i++) {
             key.nextCounter(nowNs);
         }
-        key.encrypt(datagram, 0, nowNs);
+        key.encrypt(buffer.limit(0), datagram, nowNs);
         final ReceiveKey receiver = new ReceiveKey(client, false, new byte[32]);
-        assertTrue(receiver.decrypt(datagram, 0));
+        assertTrue(receiver.decrypt(datagram, 0, buffer));
         assertEquals((1L << 23) - 1, datagram.getLong(4));
-        key.encrypt(datagram, 0, nowNs);
+        key.encrypt(buffer.limit(0), datagram, nowNs);
         assertEquals(1L << 23, datagram.getLong(4));
-        assertTrue(receiver.decrypt(datagram, 0));
-        assertFalse(receiver.decrypt(datagram, 0));
+        assertTrue(receiver.decrypt(datagram, 0, buffer));
+        assertFalse(receiver.decrypt(datagram, 0, buffer));
     }
 
     @Test
@@ -281,10 +287,10 @@ final class DatagramCipherTest {
         final byte[] datagram = encrypt(clientSender, server, bytes(40));
         serverKeys.remove(client);
         assertNull(receive(serverReceiver, datagram));
-        assertNull(serverSender.encrypt(ByteBuffer.allocate(1), client));
+        assertNull(serverSender.encrypt(ByteBuffer.allocateDirect(1), client));
         assertNull(serverKeys.peer(client.id()));
         assertThrows(IllegalStateException.class, () -> serverKeys.accept(client, new SharedSecret(SECRET, "client")));
-        assertNull(serverSender.encrypt(ByteBuffer.allocate(1), serverKeys.add(false)));
+        assertNull(serverSender.encrypt(ByteBuffer.allocateDirect(1), serverKeys.add(false)));
     }
 
     /** Both would use the same nonces twice. */
@@ -306,7 +312,7 @@ final class DatagramCipherTest {
             System.gc();
         }
         assertNull(secret.get());
-        assertNotNull(clientSender.encrypt(ByteBuffer.allocate(1), server));
+        assertNotNull(clientSender.encrypt(ByteBuffer.allocateDirect(1), server));
     }
 
     private WeakReference<ConnectionKeys> replaceKeys() {

@@ -31,7 +31,7 @@ public final class HostileInput {
         final DatagramPeer server = clientKeys.add(true);
         SharedSecret.connect(clientKeys, server, serverKeys, serverKeys.add(false), SECRET);
         final ByteBuffer encrypted = new DatagramCipher(clientKeys, true, _ -> null, () -> 0, refusals)
-                .encrypt(ByteBuffer.wrap(new byte[40]), server);
+                .encrypt(ByteBuffer.allocateDirect(40), server);
         genuine = new byte[encrypted.remaining()];
         encrypted.get(genuine);
     }
