@@ -63,7 +63,11 @@ public final class LibCrypto {
             final boolean isRight = key != 0
                     && encrypt(key, contents.address(), KNOWN_LENGTH, message.address())
                     && Arrays.equals(expected, message.toArray(ValueLayout.JAVA_BYTE))
-                    && decrypt(key, message.address(), KNOWN_LENGTH, contents.fill((byte) 1).address())
+                    && decrypt(
+                            key,
+                            message.address(),
+                            KNOWN_LENGTH,
+                            contents.fill((byte) 1).address())
                     && contents.get(ValueLayout.JAVA_BYTE, 0) == 0
                     && !decrypt(key, message.fill((byte) 0).address(), KNOWN_LENGTH, contents.address());
             freeKey(key);

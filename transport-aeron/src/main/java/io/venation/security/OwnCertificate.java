@@ -54,6 +54,6 @@ final class OwnCertificate extends X509ExtendedKeyManager {
 
     @Override
     public PrivateKey getPrivateKey(final String alias) {
-        return key.privateKey();
+        return new HandshakeKey(key);
     }
 }

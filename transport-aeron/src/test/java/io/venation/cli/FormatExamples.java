@@ -221,7 +221,8 @@ final class FormatExamples {
         final AtomicLong nowNs = new AtomicLong();
         final DatagramCipher cipher = new DatagramCipher(keys, true, null, nowNs::get, null);
         for (final String name : List.of("datagram", "datagram-with-next-key")) {
-            final ByteBuffer encrypted = cipher.encrypt(ByteBuffer.allocateDirect(HELLO.length).put(0, HELLO), peer);
+            final ByteBuffer encrypted =
+                    cipher.encrypt(ByteBuffer.allocateDirect(HELLO.length).put(0, HELLO), peer);
             examples.put(name, new byte[encrypted.remaining()]);
             encrypted.get(examples.get(name));
             nowNs.addAndGet(TimeUnit.HOURS.toNanos(1));

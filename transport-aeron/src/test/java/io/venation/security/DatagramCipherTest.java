@@ -90,7 +90,8 @@ final class DatagramCipherTest {
     }
 
     private static byte[] encrypt(final DatagramCipher cipher, final DatagramPeer peer, final byte[] plain) {
-        final ByteBuffer encrypted = cipher.encrypt(ByteBuffer.allocateDirect(plain.length).put(0, plain), peer);
+        final ByteBuffer encrypted =
+                cipher.encrypt(ByteBuffer.allocateDirect(plain.length).put(0, plain), peer);
         final byte[] datagram = new byte[encrypted.remaining()];
         encrypted.get(datagram);
         return datagram;
