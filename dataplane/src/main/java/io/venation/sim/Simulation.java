@@ -3,9 +3,11 @@ package io.venation.sim;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** Runs scenarios, and finds the faults that break them. */
 public final class Simulation {
@@ -94,20 +96,29 @@ public final class Simulation {
     }
 
     /**
-     * Finds out which faults a failure needs. Leaves out one kind of fault after the other, if the run still fails without
-     * it.
+     * Finds out which faults a failure needs. Runs its seed with all sets of fewer kinds of faults, the smallest sets first.
      *
      * @param failed result of a run that has failed.
-     * @return the result of the last run that has failed.
+     * @return the result of the first run that fails too, or else the argument.
      */
     public Result reduce(final Result failed) {
-        Result smallest = failed;
-        for (final Fault fault : failed.faults()) {
-            final Set<Fault> fewer = EnumSet.copyOf(smallest.faults());
-            fewer.remove(fault);
-            final Result result = run(failed.seed(), fewer, null);
-            smallest = result.failure() == null ? smallest : result;
+        final List<Fault> kinds = failed.faults().stream().sorted().toList();
+        for (int size = 0; size < kinds.size(); size++) {
+            for (int bits = 0; bits < 1 << kinds.size(); bits++) {
+                if (Integer.bitCount(bits) == size) {
+                    final Result result = run(failed.seed(), select(kinds, bits), null);
+                    if (result.failure() != null) {
+                        return result;
+                    }
+                }
+            }
         }
-        return smallest;
+        return failed;
+    }
+
+    private static Set<Fault> select(final List<Fault> kinds, final int bits) {
+        final Set<Fault> selected = EnumSet.noneOf(Fault.class);
+        IntStream.range(0, kinds.size()).filter(i -> (bits >> i & 1) == 1).forEach(i -> selected.add(kinds.get(i)));
+        return selected;
     }
 }

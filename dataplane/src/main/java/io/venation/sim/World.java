@@ -14,7 +14,6 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -38,14 +37,6 @@ public final class World {
     /** A liar damages one of so many encoded messages. */
     private static final int DAMAGE_INTERVAL = 8;
 
-    private record Event(long timeNs, long order, SimulatedNode node, Runnable action) implements Comparable<Event> {
-        @Override
-        public int compareTo(final Event other) {
-            final int byTime = Long.compare(timeNs, other.timeNs);
-            return byTime == 0 ? Long.compare(order, other.order) : byTime;
-        }
-    }
-
     private final long seed;
     private final Set<Fault> faults;
     private final Consumer<String> trace;
@@ -58,7 +49,7 @@ public final class World {
     /** Decides about faults. The other decisions of a seed stay the same without them. */
     private final SplittableRandom chaos;
 
-    private final PriorityQueue<Event> events = new PriorityQueue<>();
+    private final EventQueue events = new EventQueue();
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private List<Digest> ids = List.of();
     private final Map<Digest, SimulatedNode> nodesById = new HashMap<>();
@@ -90,7 +81,6 @@ public final class World {
     private String violation;
 
     private long nowNs;
-    private long eventCount;
     private long messageCount;
     private long digest;
 
@@ -261,7 +251,7 @@ public final class World {
     }
 
     void schedule(final SimulatedNode node, final long delayNs, final Runnable action) {
-        events.add(new Event(nowNs + delayNs, eventCount++, node, action));
+        events.add(nowNs + delayNs, node, action);
     }
 
     /**
@@ -271,13 +261,13 @@ public final class World {
      */
     public void run(final long durationMs) {
         final long endNs = nowNs + durationMs * NS_PER_MS;
-        while (!events.isEmpty() && events.peek().timeNs <= endNs) {
-            final Event event = events.remove();
-            nowNs = event.timeNs;
-            if (event.node != null && event.node.pausedUntilNs > nowNs) {
-                schedule(event.node, event.node.pausedUntilNs - nowNs, event.action);
+        while (events.firstNs() <= endNs) {
+            nowNs = events.firstNs();
+            final EventQueue.Event event = events.remove();
+            if (event.node() != null && event.node().pausedUntilNs > nowNs) {
+                schedule(event.node(), event.node().pausedUntilNs - nowNs, event.action());
             } else {
-                event.action.run();
+                event.action().run();
             }
         }
         nowNs = endNs;

@@ -31,23 +31,30 @@ final class Progress implements LongConsumer, AutoCloseable {
      * @return the progress, which the caller must close.
      */
     static Progress of(final Console console, final String task, final long totalBytes, final boolean json) {
-        return new Progress(!json && console.isTerminal() ? bar(task, totalBytes) : null, totalBytes);
+        return new Progress(
+                !json && console.isTerminal()
+                        ? bar(task, totalBytes).setUnit("MB", 1_000_000).build()
+                        : null,
+                totalBytes);
+    }
+
+    /** Starts a progress bar as {@link #of} does. It counts steps instead of bytes. */
+    static Progress ofSteps(final Console console, final String task, final long count, final boolean isHidden) {
+        return new Progress(!isHidden && console.isTerminal() ? bar(task, count).build() : null, count);
     }
 
     /**
      * Sets a fixed width. To find the width, the library would open the terminal and replace the JVM's signal handlers.
      */
-    private static ProgressBar bar(final String task, final long totalBytes) {
+    private static ProgressBarBuilder bar(final String task, final long totalBytes) {
         return new ProgressBarBuilder()
                 .setTaskName(task)
                 .setInitialMax(totalBytes)
-                .setUnit("MB", 1_000_000)
                 .showSpeed()
                 .setStyle(ProgressBarStyle.ASCII)
                 .setUpdateIntervalMillis(200)
                 .clearDisplayOnFinish()
-                .setConsumer(new ConsoleProgressBarConsumer(System.err, WIDTH))
-                .build();
+                .setConsumer(new ConsoleProgressBarConsumer(System.err, WIDTH));
     }
 
     /**

@@ -105,18 +105,23 @@ public final class SimCommand implements VenationCommand {
         final LongStream seeds = seed == null ? random.longs(seedCount) : LongStream.of(seed);
         final LongSummaryStatistics messages = new LongSummaryStatistics();
         Interruption.defer();
-        final Optional<Simulation.Result> failed = seeds.boxed()
-                .gather(Gatherers.mapConcurrent(
-                        RUNS_PER_CORE * Runtime.getRuntime().availableProcessors(),
-                        each -> simulation.run(each, EnumSet.allOf(Fault.class), traces ? console::line : null)))
-                .peek(result -> {
-                    Interruption.require();
-                    messages.accept(result.messageCount());
-                })
-                .filter(result -> result.failure() != null)
-                .findFirst(); // in the order of the seeds
+        final Optional<Simulation.Result> failed;
+        try (Progress progress = Progress.ofSteps(console, "simulated", seedCount, json || seed != null)) {
+            failed = seeds.boxed()
+                    .gather(Gatherers.mapConcurrent(
+                            RUNS_PER_CORE * Runtime.getRuntime().availableProcessors(),
+                            each -> simulation.run(each, EnumSet.allOf(Fault.class), traces ? console::line : null)))
+                    .peek(result -> {
+                        messages.accept(result.messageCount());
+                        progress.accept(messages.getCount());
+                    })
+                    .filter(result -> result.failure() != null)
+                    .findFirst(); // in the order of the seeds
+        }
         if (failed.isPresent()) {
-            return report(console, failed.get(), simulation.reduce(failed.get()));
+            console.error("seed " + failed.get().seed() + " fails. Searching for the faults that it needs");
+            console.line(describe(name, failed.get(), simulation.reduce(failed.get()), json));
+            return VenationMain.EXIT_FAILURE;
         }
         console.line(
                 json
@@ -135,22 +140,24 @@ public final class SimCommand implements VenationCommand {
         return fields;
     }
 
-    private int report(final Console console, final Simulation.Result result, final Simulation.Result smallest) {
-        if (json) {
+    /** Describes a run that has failed, and the one with the fewest faults that still fails. */
+    static String describe(
+            final String scenario,
+            final Simulation.Result result,
+            final Simulation.Result smallest,
+            final boolean asJson) {
+        if (asJson) {
             final Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("ok", false);
             fields.put("seed", result.seed());
             fields.put("failure", result.failure());
             fields.put("faults", smallest.faults().stream().map(Fault::name).toList());
-            console.line(Json.of(fields));
-        } else {
-            console.line("seed " + result.seed() + " fails " + result.failure());
-            console.line(
-                    smallest.faults().isEmpty()
-                            ? "it also fails without faults"
-                            : "it also fails with these faults alone: " + smallest.faults());
-            console.line("repeat it: venation sim " + name + " --seed " + result.seed() + " --trace");
+            return Json.of(fields);
         }
-        return VenationMain.EXIT_FAILURE;
+        return "seed " + result.seed() + " fails " + result.failure() + "\n"
+                + (smallest.faults().isEmpty()
+                        ? "it also fails without faults"
+                        : "it also fails with these faults alone: " + smallest.faults())
+                + "\nrepeat it: venation sim " + scenario + " --seed " + result.seed() + " --trace";
     }
 }

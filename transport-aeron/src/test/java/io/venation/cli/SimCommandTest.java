@@ -1,8 +1,16 @@
 package io.venation.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.overlay.NodesScenario;
+import io.venation.sim.Fault;
+import io.venation.sim.Simulation;
+import io.venation.sim.World;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +30,32 @@ final class SimCommandTest {
         assertEquals(0, run.exitCode(), run::toString);
         assertTrue(run.out().contains(" ms  node 1 to node 2: Ping["), "no ping in the trace");
         assertTrue(run.out().contains("all faults end\n"), "no end of the faults in the trace");
+    }
+
+    @Test
+    void shouldNameTheFaultsThatAFailureNeeds() throws Exception {
+        final Simulation simulation = new Simulation(() -> new NodesScenario() {
+            @Override
+            public String violation(final World world) {
+                return world.nodes().stream().anyMatch(node -> world.startCount(node) > 1) ? "a restart" : null;
+            }
+        });
+        final Simulation.Result failed = LongStream.range(0, 100)
+                .mapToObj(seed -> simulation.run(seed, EnumSet.allOf(Fault.class), null))
+                .filter(result -> result.failure() != null)
+                .findFirst()
+                .orElseThrow();
+        final Simulation.Result smallest = simulation.reduce(failed);
+
+        assertLinesMatch(
+                List.of(
+                        "seed " + failed.seed() + " fails after [\\d,]+ ms: a restart",
+                        "it also fails with these faults alone: [CRASHES]",
+                        "repeat it: venation sim nodes --seed " + failed.seed() + " --trace"),
+                SimCommand.describe("nodes", failed, smallest, false).lines().toList());
+        assertEquals(
+                List.of("CRASHES"),
+                Json.parse(SimCommand.describe("nodes", failed, smallest, true)).get("faults"));
     }
 
     @Test
