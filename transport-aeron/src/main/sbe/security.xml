@@ -18,7 +18,7 @@
     <field name="sender" id="2" type="uint32" description="under which the other end's sending endpoints send"/>
     <field name="receiver" id="3" type="uint32" description="under which the other end's receiving endpoints send"/>
   </sbe:message>
-  <sbe:message name="Heartbeat" id="2" description="either end: every second"/>
+  <sbe:message name="Heartbeat" id="2" description="either end: if it has sent nothing for a second"/>
   <sbe:message name="End" id="3" description="either end: the last message">
     <data name="reason" id="1" type="varBytes" description="one line for the user, up to 1,024 bytes of UTF-8; empty if nothing failed"/>
   </sbe:message>

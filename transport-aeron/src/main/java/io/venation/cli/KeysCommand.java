@@ -95,6 +95,14 @@ public final class KeysCommand implements VenationCommand {
         }
     }
 
+    void remove(final String node) throws IOException {
+        try {
+            PasswordOption.withoutPassword(directory).remove(node);
+        } catch (final IllegalArgumentException e) {
+            throw new CommandFailure(e.getMessage(), e);
+        }
+    }
+
     void print(final NodeKey key) {
         console().line(json ? Json.of(Map.of("node", key.id().toString())) : key.toString());
     }

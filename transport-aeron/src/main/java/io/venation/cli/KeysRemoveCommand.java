@@ -11,17 +11,24 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "remove",
         description = "Trust a node no longer. Its sessions end within 5 seconds.",
-        footer = {"", "Example:", "  venation keys remove site-a"})
+        footer = {
+            "",
+            "With --keys DIR/keys, the node in DIR refuses a member of its network. To exclude the member at all nodes:"
+                    + " venation node remove",
+            "",
+            "Example:",
+            "  venation keys remove site-a"
+        })
 final class KeysRemoveCommand implements Callable<Integer> {
     @ParentCommand
     private KeysCommand keys;
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the node.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Name of the node, or its id.")
     private String name;
 
     @Override
     public Integer call() throws IOException {
-        keys.changeTrusted(nodes -> nodes.without(name));
+        keys.remove(name);
         if (keys.json()) {
             keys.console().line(Json.of(Map.of("removed", name)));
         }

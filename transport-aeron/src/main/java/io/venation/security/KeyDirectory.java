@@ -17,10 +17,12 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * The directory with the key of this node and the list of nodes that it trusts. Only its owner can access it.
@@ -28,6 +30,7 @@ import java.util.function.UnaryOperator;
  * <pre>
  *   key.p12   the key and its certificates (PKCS#12), mode 0600
  *   trusted   a line for each node: name, node id, permissions, address
+ *   refused   a line for each removed node: its id
  *   lock      locked by the system while a process changes one of the other files
  * </pre>
  *
@@ -39,18 +42,23 @@ public final class KeyDirectory {
     /** Name of the file with the trusted nodes. */
     public static final String TRUSTED = "trusted";
 
+    private static final String REFUSED = "refused";
     private static final String LOCK = "lock";
 
     private static final String DIRECTORY_MODE = "rwx------";
     private static final String FILE_MODE = "rw-------";
     private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString(DIRECTORY_MODE);
 
+    /** The file {@link #TRUSTED} as it was last read. Each listener and each client reads it once a second. */
+    private record Listed(String text, TrustedNodes nodes) {}
+
     private final Path path;
+    private volatile Listed lastListed;
     /** Returns the nodes that are trusted without a line in the file. */
     private volatile Supplier<List<TrustedNode>> members = List::of;
 
     private char[] password;
-    private NodeKey key;
+    private volatile NodeKey key;
     private List<Object> keyVersion;
     /** The version that {@link #password} does not open. Another attempt to decrypt it would take long, and fail too. */
     private List<Object> lockedVersion;
@@ -186,11 +194,73 @@ public final class KeyDirectory {
     /**
      * Returns the trusted nodes.
      *
-     * @return the nodes of the file, then those of {@link #trustMembers}.
+     * @return the nodes of the file, then those of {@link #trustMembers} that were not {@link #remove removed}.
      * @throws IOException if the list cannot be read, or if other users can access the directory.
      */
     public TrustedNodes trusted() throws IOException {
-        return listed().and(members.get());
+        final TrustedNodes nodes = listed(); // first, because remove() changes that file last
+        final Set<NodeId> refused = refused();
+        final NodeKey own = key;
+        if (own != null) {
+            refused.remove(own.id()); // commands reach their own node with this key
+        }
+        return nodes.and(members.get(), refused);
+    }
+
+    /** Returns the nodes that were removed. */
+    private Set<NodeId> refused() throws IOException {
+        final Set<NodeId> ids = new LinkedHashSet<>();
+        if (exists(REFUSED)) {
+            for (final String line : Files.readAllLines(path.resolve(REFUSED))) {
+                try {
+                    if (!line.isBlank()) {
+                        ids.add(NodeId.parse(line.strip()));
+                    }
+                } catch (
+                        final IllegalArgumentException
+                                e) { // nobody is trusted then, because the line can mean any node
+                    throw new IOException(path.resolve(REFUSED) + ": " + e.getMessage(), e);
+                }
+            }
+        }
+        return ids;
+    }
+
+    /**
+     * Removes a node from the list, and records a refusal. Otherwise a member of a network would still be trusted, or could join
+     * again. The refusal has no effect while the list contains the node again.
+     *
+     * @param node name in the list, or the id of any node.
+     * @throws IllegalArgumentException if the text is neither a listed name nor an id.
+     * @throws IOException              if the files cannot be read or written.
+     */
+    public void remove(final String node) throws IOException {
+        locked(() -> {
+            final TrustedNodes nodes = listed();
+            final TrustedNode named = nodes.find(node);
+            final NodeId id = named == null ? parseId(node) : named.id();
+            final Set<NodeId> ids = refused();
+            ids.add(id);
+            write(
+                    REFUSED,
+                    ids.stream()
+                            .map(each -> each + "\n")
+                            .collect(Collectors.joining())
+                            .getBytes(UTF_8));
+            final TrustedNode line = nodes.find(id);
+            if (line != null) {
+                write(TRUSTED, nodes.without(line.name()).text().getBytes(UTF_8));
+            }
+            return null;
+        });
+    }
+
+    private static NodeId parseId(final String text) {
+        try {
+            return NodeId.parse(text);
+        } catch (final IllegalArgumentException e) {
+            throw TrustedNodes.unknown(text);
+        }
     }
 
     /** Returns the nodes in the file. */
@@ -200,7 +270,13 @@ public final class KeyDirectory {
         }
         requirePrivate(path);
         try {
-            return TrustedNodes.parse(new String(Files.readAllBytes(path.resolve(TRUSTED)), UTF_8));
+            final String text = new String(Files.readAllBytes(path.resolve(TRUSTED)), UTF_8);
+            Listed last = lastListed;
+            if (last == null || !last.text.equals(text)) {
+                last = new Listed(text, TrustedNodes.parse(text));
+                lastListed = last;
+            }
+            return last.nodes;
         } catch (final NoSuchFileException e) {
             return TrustedNodes.parse("");
         }
@@ -267,7 +343,7 @@ public final class KeyDirectory {
      */
     public TrustedNodes changeTrusted(final UnaryOperator<TrustedNodes> change) throws IOException {
         return locked(() -> {
-            final TrustedNodes changed = change.apply(listed());
+            final TrustedNodes changed = change.apply(listed().and(List.of(), refused()));
             write(TRUSTED, changed.text().getBytes(UTF_8));
             return changed;
         });

@@ -50,8 +50,9 @@ final class PeerCheck extends X509ExtendedTrustManager {
             TrustedNode found = trusted.find(id);
             for (int i = 1; found == null && i < certificates.length; i++) {
                 certificates[i - 1].verify(certificates[i].getPublicKey());
-                found = trusted.find(NodeId.of(certificates[i].getPublicKey()));
-                if (found != null && found.allows(Permission.Kind.MEMBER, "")) {
+                final NodeId earlier = NodeId.of(certificates[i].getPublicKey());
+                found = trusted.find(earlier);
+                if (trusted.isRefused(earlier) || found != null && found.allows(Permission.Kind.MEMBER, "")) {
                     found = null;
                     break;
                 }
@@ -59,7 +60,9 @@ final class PeerCheck extends X509ExtendedTrustManager {
             if (found == null && admitsStrangers) {
                 found = TrustedNode.unnamed(id, List.of(), "");
             }
-            if (found != null && (expectedName == null || expectedName.equals(found.name()))) {
+            if (found != null
+                    && !trusted.isRefused(id)
+                    && (expectedName == null || expectedName.equals(found.name()))) {
                 node = found;
                 return;
             }

@@ -59,6 +59,9 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
     /** Buffer for the messages to the peer. It has space for the longest one so far, and its length. */
     private byte[] sent = {};
 
+    /** Whether this end has sent a message since the last check. The peer then needs no heartbeat. */
+    private volatile boolean hasSent;
+
     private long sentNs;
     private long trustedNs;
 
@@ -195,6 +198,7 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
             sent[1] = (byte) (message.length >>> Byte.SIZE);
             System.arraycopy(message, 0, sent, Short.BYTES, message.length);
             tls.getOutputStream().write(sent, 0, length);
+            hasSent = true;
         } finally {
             sending.unlock();
         }
@@ -217,7 +221,10 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
         if (nowNs - input.heardNs() > SILENCE_NS || !ownId.equals(ownKey.id())) {
             drop();
         }
-        if (nowNs - sentNs >= HEARTBEAT_NS && isWriting.compareAndSet(false, true)) {
+        if (hasSent) {
+            hasSent = false;
+            sentNs = nowNs;
+        } else if (nowNs - sentNs >= HEARTBEAT_NS && isWriting.compareAndSet(false, true)) {
             sentNs = nowNs;
             Thread.startVirtualThread(this::sendHeartbeat);
         }

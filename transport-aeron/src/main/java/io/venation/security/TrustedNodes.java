@@ -3,6 +3,7 @@ package io.venation.security;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -19,8 +20,16 @@ public final class TrustedNodes {
 
     private final List<Line> lines;
 
+    /** Nodes that were removed. */
+    private final Set<NodeId> refused;
+
     private TrustedNodes(final List<Line> lines) {
+        this(lines, Set.of());
+    }
+
+    private TrustedNodes(final List<Line> lines, final Set<NodeId> refused) {
         this.lines = lines;
+        this.refused = refused;
     }
 
     static TrustedNodes parse(final String text) {
@@ -131,19 +140,37 @@ public final class TrustedNodes {
     public TrustedNodes without(final String name) {
         final TrustedNode node = find(name);
         if (node == null) {
-            throw new IllegalArgumentException(name + ": no trusted node has this name. List them: venation keys list");
+            throw unknown(name);
         }
         return new TrustedNodes(
                 lines.stream().filter(line -> line.node() != node).toList());
     }
 
-    /** Adds nodes that the list does not contain yet. Their lines are empty, because a stranger can cause many calls. */
-    TrustedNodes and(final List<TrustedNode> nodes) {
+    static IllegalArgumentException unknown(final String name) {
+        return new IllegalArgumentException(name + ": no trusted node has this name. List them: venation keys list");
+    }
+
+    /**
+     * Adds nodes that the list does not contain yet, unless they were removed. Their lines are empty, because a stranger can cause many
+     * calls.
+     */
+    TrustedNodes and(final List<TrustedNode> nodes, final Set<NodeId> refusedIds) {
         final List<Line> changed = new ArrayList<>(lines);
         nodes.stream()
+                .filter(node -> !refusedIds.contains(node.id()))
                 .filter(node -> find(node.id()) == null && find(node.name()) == null)
                 .forEach(node -> changed.add(new Line("", node, null)));
-        return new TrustedNodes(changed);
+        return new TrustedNodes(changed, refusedIds);
+    }
+
+    /**
+     * Returns whether a node was removed, and is not trusted again. It may not even ask to join a network.
+     *
+     * @param id of the node.
+     * @return false if the list contains the node.
+     */
+    public boolean isRefused(final NodeId id) {
+        return refused.contains(id) && find(id) == null;
     }
 
     /** Replaces the line of a node. */

@@ -12,6 +12,7 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Presents certificates. TLS proves only that the peer has the key of the first one. */
@@ -55,6 +56,16 @@ final class PeerCheckTest {
         assertRefused(trusting(next), key.certificates());
         assertRefused(trusting(next), key.successor().certificates()); // a thief of the old key has signed another one
         assertAccepted(trusting(next), next.certificates());
+    }
+
+    @Test
+    void shouldRefuseARemovedKeyThatTheTrustedOneHasSigned() throws Exception {
+        final NodeKey next = key.successor();
+        final TrustedNodes trusted = TrustedNodes.parse("")
+                .with(new TrustedNode("site-a", key.id(), List.of(), ""))
+                .and(List.of(), Set.of(next.id()));
+        assertRefused(new PeerCheck(trusted, null, true), next.certificates());
+        assertRefused(new PeerCheck(trusted, null, false), next.successor().certificates());
     }
 
     @Test
