@@ -7,6 +7,7 @@ import io.venation.overlay.OverlayMessage.PingFor;
 import io.venation.receipt.Digest;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -40,6 +41,10 @@ final class AdaptiveTopology {
     private static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(PING_MS / 4);
 
     private static final long REPLACEMENT_NS = TimeUnit.MINUTES.toNanos(1);
+    /** Time between two candidates, if all near neighbours are chosen. Each candidate costs a connection. */
+    private static final long CANDIDATE_NS = TimeUnit.SECONDS.toNanos(10);
+    /** Time for the answer of a candidate, which includes a handshake. */
+    private static final long CANDIDATE_ANSWER_NS = TimeUnit.SECONDS.toNanos(3);
     /** A new near neighbour needs at most this part of the latency of the old one. */
     private static final double CLEARLY_FASTER = 0.7;
 
@@ -51,7 +56,6 @@ final class AdaptiveTopology {
         /** Other nodes that ping it too, or null. This node does not listen to anyone else. */
         private Set<Digest> helpers;
 
-        private boolean isReported;
         private long latencyNs = Long.MAX_VALUE;
         /** Average round trip, in which old ones lose their weight; 0 if there is none. */
         private long recentNs;
@@ -59,7 +63,6 @@ final class AdaptiveTopology {
         private void forgive() {
             missedCount = 0;
             helpers = null;
-            isReported = false;
         }
     }
 
@@ -76,7 +79,12 @@ final class AdaptiveTopology {
     /** A node that could become a near neighbour, or null. */
     private Digest candidate;
 
+    /** Time of the last ping to a candidate. */
     private long candidateNs;
+    /** Number of that ping. It is random, so that the candidate cannot answer before it has the ping. */
+    private long candidateNumber;
+    /** Whether the candidate has answered its first ping. That ping waits for a connection, so only the second one measures the latency. */
+    private boolean isCandidateConnected;
 
     private long pingNumber;
     /** Planned time of the next turn. */
@@ -100,6 +108,7 @@ final class AdaptiveTopology {
     void start() {
         plannedNs = host.nanoTime();
         replacedNs = plannedNs - REPLACEMENT_NS;
+        candidateNs = plannedNs;
         turn();
     }
 
@@ -123,7 +132,7 @@ final class AdaptiveTopology {
         return latencies;
     }
 
-    /** Returns the neighbours that have been much slower than the others in the last seconds. A faster node soon replaces them. */
+    /** Returns the neighbours that have been much slower than the others in the last seconds. Faster nodes replace the near ones among them. */
     Set<Digest> slow() {
         final Map<Digest, Long> recentNs = new HashMap<>();
         neighbours.forEach((node, neighbour) -> {
@@ -166,8 +175,8 @@ final class AdaptiveTopology {
         } else if (++neighbour.missedCount >= MISSED_LIMIT + slowness) {
             if (neighbour.helpers == null) {
                 neighbour.helpers = askHelpers(node);
-            } else if (!neighbour.isReported) {
-                neighbour.isReported = true;
+            } else {
+                neighbour.forgive(); // count again, because the node can contradict the suspicion and then fail
                 onSilent.accept(node);
             }
         }
@@ -189,7 +198,7 @@ final class AdaptiveTopology {
     }
 
     /** Updates the neighbours to the current members. */
-    private void choose() {
+    void choose() {
         final Map<Digest, Neighbour> old = new HashMap<>(neighbours);
         neighbours.clear();
         members.around(host.self(), RING_COUNT, this::isLivePeer, member -> keep(member.node(), old));
@@ -214,16 +223,26 @@ final class AdaptiveTopology {
 
     /** Measures the latency of another node. It replaces the slowest near neighbour if it is clearly faster. */
     private void findCandidate() {
+        final long waitNs = near.size() >= NEAR_COUNT ? CANDIDATE_NS : candidate == null ? 0 : CANDIDATE_ANSWER_NS;
+        if (host.nanoTime() - candidateNs < waitNs) {
+            return;
+        }
         final Member member =
                 members.random(host.random(), other -> isLivePeer(other) && !neighbours.containsKey(other.node()));
         candidate = member == null ? null : member.node();
+        isCandidateConnected = false;
         if (candidate != null) {
-            candidateNs = host.nanoTime();
-            host.send(candidate, new Ping(++pingNumber, members.hash()));
+            pingCandidate();
         }
     }
 
-    void onPong(final Digest from) {
+    private void pingCandidate() {
+        candidateNs = host.nanoTime();
+        candidateNumber = host.random().nextLong();
+        host.send(candidate, new Ping(candidateNumber, members.hash()));
+    }
+
+    void onPong(final Digest from, final long number) {
         final long nowNs = host.nanoTime();
         final Neighbour neighbour = neighbours.get(from);
         if (neighbour != null) {
@@ -233,9 +252,14 @@ final class AdaptiveTopology {
                 neighbour.recentNs += neighbour.recentNs == 0 ? roundTripNs : (roundTripNs - neighbour.recentNs) / 8;
             }
             neighbour.hasAnswered = true;
-        } else if (from.equals(candidate)) {
-            adopt(from, nowNs - candidateNs);
-            candidate = null;
+        } else if (from.equals(candidate) && number == candidateNumber) {
+            if (isCandidateConnected) {
+                adopt(from, nowNs - candidateNs);
+                candidate = null;
+            } else {
+                isCandidateConnected = true;
+                pingCandidate();
+            }
         }
         final Digest asker = askers.remove(from);
         if (asker != null) {
@@ -245,12 +269,12 @@ final class AdaptiveTopology {
 
     private void adopt(final Digest node, final long latencyNs) {
         if (near.size() >= NEAR_COUNT) {
+            final Set<Digest> outliers = slow();
             final Digest slowest = near.stream()
-                    .max((one, other) -> Long.compare(latencyNs(one), latencyNs(other)))
+                    .max(Comparator.comparingLong(other -> latencyNs(other, outliers)))
                     .orElseThrow();
-            if (!slow().contains(slowest)
-                    && (host.nanoTime() - replacedNs < REPLACEMENT_NS
-                            || latencyNs > CLEARLY_FASTER * latencyNs(slowest))) {
+            if (host.nanoTime() - replacedNs < REPLACEMENT_NS
+                    || latencyNs > CLEARLY_FASTER * latencyNs(slowest, outliers)) {
                 return;
             }
             replacedNs = host.nanoTime();
@@ -262,9 +286,10 @@ final class AdaptiveTopology {
         neighbours.put(node, neighbour);
     }
 
-    private long latencyNs(final Digest node) {
+    /** Returns the shortest round trip to a neighbour, or the recent average if the neighbour is an outlier. */
+    private long latencyNs(final Digest node, final Set<Digest> outliers) {
         final Neighbour neighbour = neighbours.get(node);
-        return neighbour == null ? Long.MAX_VALUE : neighbour.latencyNs;
+        return neighbour == null ? Long.MAX_VALUE : outliers.contains(node) ? neighbour.recentNs : neighbour.latencyNs;
     }
 
     void onPingFor(final Digest from, final Digest silent) {

@@ -32,8 +32,8 @@ record AuthenticatedMessage(Digest id, Digest origin, Payload payload, Signature
      * Returns the id of a new message. Its first word depends on the origin, so that another node cannot use the id.
      *
      * @param random random number.
-     * @param start  number of the origin's start.
-     * @param number of the message since then.
+     * @param start  incarnation of the origin.
+     * @param number of the message since the origin has started.
      */
     static Digest id(final Digest origin, final long random, final long start, final long number) {
         return new Digest((random ^ origin.word0()) * 0x9E3779B97F4A7C15L, random, start, number);

@@ -103,16 +103,17 @@ final class LatticeProtocol {
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     /** The latest messages, for others. */
     private final SequencedMap<Digest, Received> received = new LinkedHashMap<>();
-    /** Ids of older messages, with their origins. A later message of the same origin can have arrived before. */
-    private final SequencedMap<Digest, Digest> old = new LinkedHashMap<>();
+    /** The offer of these messages to the neighbours; null if they have changed. */
+    private Recent recent;
+
+    private final OldMessages old;
 
     private final Map<Digest, List<Waiting>> checking = new HashMap<>();
     /** By message id: until when this node does not request it from a neighbour. */
     private final Map<Digest, Long> wanted = new HashMap<>();
-    /** By origin: the latest message that {@link #old} no longer contains. Only later ones are new. */
-    private final Map<Digest, Digest> forgotten = new HashMap<>();
+    /** The last durable incarnation of this node; 0 before the first one. */
+    private long incarnation;
 
-    private long start;
     private long messageNumber;
 
     LatticeProtocol(
@@ -121,25 +122,28 @@ final class LatticeProtocol {
             final Members members,
             final Supplier<Collection<Digest>> neighbours,
             final Consumer<AuthenticatedMessage> onDelivery,
-            final Limits limits) {
+            final OverlayParts parts) {
         this.host = host;
         this.network = network;
         this.members = members;
         this.neighbours = neighbours;
         this.onDelivery = onDelivery;
-        this.limits = limits;
+        limits = parts.limits();
+        old = parts.oldMessages(members);
         origins = new Quota(limits.originBurst(), limits.originIntervalNs());
     }
 
-    /** Starts the broadcasts. The number of the start is higher than those of all earlier ones of this node. */
-    void start(final long startNumber) {
-        start = startNumber;
+    void start() {
         host.after(COMPARE_MS, this::compare);
     }
 
-    /** Returns whether a message of the same origin is later. */
-    private static boolean isLater(final Digest id, final Digest other) {
-        return id.word2() > other.word2() || id.word2() == other.word2() && id.word3() > other.word3();
+    /** Lets this node broadcast. Ids contain a durable incarnation, so the ids after a crash are later than all earlier ones. */
+    void onDurable(final long newIncarnation) {
+        final boolean isFirst = incarnation == 0;
+        incarnation = newIncarnation;
+        if (isFirst) {
+            signNext();
+        }
     }
 
     /** Broadcasts a payload. The result tells which nodes have it, at the latest after the deadline. */
@@ -152,7 +156,7 @@ final class LatticeProtocol {
 
     /** Signs the first waiting message as soon as others accept it. So messages leave in the order of their numbers. */
     private void signNext() {
-        if (waiting.isEmpty()) {
+        if (waiting.isEmpty() || incarnation == 0) {
             return;
         }
         if (origins.use(host.self(), OWN_UNITS, host.nanoTime())) {
@@ -163,11 +167,11 @@ final class LatticeProtocol {
     }
 
     private void sign(final Payload payload, final long deadlineMs, final Consumer<Certificate> onResult) {
-        final Digest id = AuthenticatedMessage.id(host.self(), host.random().nextLong(), start, ++messageNumber);
+        final Digest id = AuthenticatedMessage.id(host.self(), host.random().nextLong(), incarnation, ++messageNumber);
         final AuthenticatedMessage unsigned = new AuthenticatedMessage(id, host.self(), payload, null, List.of());
         host.signer().sign(unsigned.statement(network), signature -> {
-            waiting.remove();
             send(new AuthenticatedMessage(id, host.self(), payload, signature, List.of()), deadlineMs, onResult);
+            waiting.remove(); // only now, because the listener can broadcast another message
             signNext();
         });
     }
@@ -228,8 +232,7 @@ final class LatticeProtocol {
             serveFor(known, from, body.part());
             return;
         }
-        final Digest last = forgotten.get(message.origin());
-        if (old.containsKey(message.id()) || last != null && !isLater(message.id(), last)) {
+        if (old.contains(message.id(), message.origin())) {
             return;
         }
         final List<Waiting> waiting = checking.get(message.id());
@@ -298,6 +301,7 @@ final class LatticeProtocol {
 
     private void keep(final Received latest) {
         received.put(latest.message.id(), latest);
+        recent = null;
         if (received.size() > limits.messageCount()) {
             removeOldest();
         }
@@ -465,14 +469,16 @@ final class LatticeProtocol {
     private void compare() {
         final long nowNs = host.nanoTime();
         removeOld(nowNs);
-        final Map<Digest, Integer> counts = new HashMap<>();
-        final List<Digest> recent = received.sequencedValues().reversed().stream()
-                .filter(own -> counts.merge(own.message.origin(), 1, Integer::sum) <= RECENT_OF_ORIGIN)
-                .map(own -> own.message.id())
-                .limit(Recent.LIMIT)
-                .toList();
-        if (!recent.isEmpty()) {
-            neighbours.get().forEach(node -> host.send(node, new Recent(recent)));
+        if (recent == null) {
+            final Map<Digest, Integer> counts = new HashMap<>();
+            recent = new Recent(received.sequencedValues().reversed().stream()
+                    .filter(own -> counts.merge(own.message.origin(), 1, Integer::sum) <= RECENT_OF_ORIGIN)
+                    .map(own -> own.message.id())
+                    .limit(Recent.LIMIT)
+                    .toList());
+        }
+        if (!received.isEmpty()) {
+            neighbours.get().forEach(node -> host.send(node, recent));
         }
         host.after(COMPARE_MS, this::compare);
     }
@@ -488,24 +494,18 @@ final class LatticeProtocol {
     /** Removes the oldest message, and remembers its id. */
     private void removeOldest() {
         final AuthenticatedMessage message = received.pollFirstEntry().getValue().message;
-        old.put(message.id(), message.origin());
-        if (old.size() > limits.idCount()) {
-            final Map.Entry<Digest, Digest> oldest = old.pollFirstEntry();
-            forgotten.merge(oldest.getValue(), oldest.getKey(), (one, other) -> isLater(one, other) ? one : other);
-            if (forgotten.size() > limits.memberCount()) {
-                forgotten.keySet().removeIf(origin -> members.find(origin) == null);
-            }
-        }
+        old.add(message.id(), message.origin());
+        recent = null;
     }
 
-    void onRecent(final Digest from, final Recent recent) {
+    void onRecent(final Digest from, final Recent offer) {
         final long nowNs = host.nanoTime();
-        for (final Digest id : recent.ids()) {
+        for (final Digest id : offer.ids()) {
+            if (received.containsKey(id) || old.contains(id) || checking.containsKey(id)) {
+                continue;
+            }
             final Long untilNs = wanted.get(id);
-            if ((untilNs == null || untilNs - nowNs < 0)
-                    && !received.containsKey(id)
-                    && !old.containsKey(id)
-                    && !checking.containsKey(id)) {
+            if (untilNs == null || untilNs - nowNs < 0) {
                 wanted.put(id, nowNs + TimeUnit.MILLISECONDS.toNanos(GOT_MS));
                 host.send(from, new Want(id));
             }

@@ -11,21 +11,29 @@ import java.util.List;
  * Finds the live nodes that are closest to a digest on the torus. The distance in pages decides first. So the router looks
  * at the page of the digest, then at the two pages beside it, and so on, until it has enough nodes.
  */
-final class LatticeRouter {
+class LatticeRouter {
     static final int COUNT = 3;
 
-    private LatticeRouter() {}
+    private final Members members;
+
+    LatticeRouter(final Members members) {
+        this.members = members;
+    }
+
+    /** Returns the live members of a page. The first page follows the last one. */
+    List<Member> page(final int page) {
+        return members.page(Math.floorMod(page, LatticeFrame.PAGE_COUNT), Member::isLive);
+    }
 
     /** Returns the closest nodes, fewer than {@link #COUNT} only if there are no more. For equal distances, the id decides. */
-    static List<Member> closest(final Members members, final Digest digest) {
+    final List<Member> closest(final Digest digest) {
         final int site = digest.placementSlot();
         final int page = LatticeCoordinates.page(site);
         final List<Member> closest = new ArrayList<>();
         for (int distance = 0; distance <= LatticeFrame.PAGE_COUNT / 2 && closest.size() < COUNT; distance++) {
-            final List<Member> ring =
-                    members.page(Math.floorMod(page + distance, LatticeFrame.PAGE_COUNT), Member::isLive);
+            final List<Member> ring = page(page + distance);
             if (distance % (LatticeFrame.PAGE_COUNT / 2) != 0) { // otherwise it is the same page
-                ring.addAll(members.page(Math.floorMod(page - distance, LatticeFrame.PAGE_COUNT), Member::isLive));
+                ring.addAll(page(page - distance));
             }
             ring.sort(Comparator.<Member>comparingInt(member ->
                             LatticeCoordinates.distance(site, member.node().placementSlot()))

@@ -28,6 +28,11 @@ final class Members {
     /** By range: the combined hashes of its members. */
     private final long[] hashes = new long[RANGE_COUNT];
 
+    /** The results of {@link #all} and {@link #hash}; null if a member has changed since. */
+    private List<Member> all;
+
+    private Long hash;
+
     /** Compares two nodes by their place in the order. */
     static int compare(final Digest one, final Digest other) {
         final int bySite = Integer.compare(one.placementSlot(), other.placementSlot());
@@ -78,6 +83,7 @@ final class Members {
             sites[place] = site;
         }
         hashes[site / RANGE_LENGTH] ^= member.hash();
+        onChange();
     }
 
     /** Removes a node, if it is known. */
@@ -90,23 +96,35 @@ final class Members {
             members = Arrays.copyOf(members, members.length - 1);
             System.arraycopy(sites, index + 1, sites, index, moved);
             sites = Arrays.copyOf(sites, members.length);
+            onChange();
         }
+    }
+
+    private void onChange() {
+        all = null;
+        hash = null;
     }
 
     int count() {
         return members.length;
     }
 
-    /** Returns all members, in order. */
+    /** Returns all members, in order. The result is the same object until one of them changes. */
     List<Member> all() {
-        return List.of(members);
+        if (all == null) {
+            all = List.of(members);
+        }
+        return all;
     }
 
     /** Returns one hash over all members that are not gone. */
     long hash() {
-        long hash = 0;
-        for (final long rangeHash : hashes) {
-            hash = hash * 31 + rangeHash;
+        if (hash == null) {
+            long combined = 0;
+            for (final long rangeHash : hashes) {
+                combined = combined * 31 + rangeHash;
+            }
+            hash = combined;
         }
         return hash;
     }

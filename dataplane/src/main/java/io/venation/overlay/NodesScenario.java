@@ -1,15 +1,20 @@
 package io.venation.overlay;
 
+import io.venation.frame.LatticeCoordinates;
 import io.venation.node.Certificate;
 import io.venation.node.Host;
+import io.venation.node.HostDecorator;
+import io.venation.node.Message;
 import io.venation.node.MessageCodec;
 import io.venation.node.Payload;
 import io.venation.node.Statement;
+import io.venation.overlay.OverlayMessage.Body;
 import io.venation.overlay.OverlayMessage.News;
 import io.venation.receipt.Digest;
 import io.venation.sim.Scenario;
 import io.venation.sim.World;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,18 +25,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Lets 3 to 12 nodes join a network one after the other, and broadcasts messages. A liar can also invent nodes, and send
- * many messages at once. In the end, all nodes know exactly the others, and a last message reaches all.
+ * Lets 3 to 18 nodes join a network one after the other, and broadcasts messages. A liar can also invent nodes, send
+ * many messages at once, and pass on those that were meant for other nodes. In the end, all nodes know exactly the others, find the
+ * closest ones to a digest, and receive a last message.
  */
 public class NodesScenario implements Scenario {
     private static final Digest NETWORK = new Digest(1, 2, 3, 4);
     private static final int FEWEST = 3;
-    private static final int MOST = 12;
+    private static final int MOST = 18;
     private static final long LONGEST_JOIN_MS = 20_000;
 
     private static final int BROADCAST_COUNT = 10;
     private static final long FAULTY_MS = 60_000;
     private static final long DEADLINE_MS = 5_000;
+
+    /** A liar delays one of so many messages. */
+    private static final int DELAY_INTERVAL = 8;
+
+    private static final long LONGEST_DELAY_MS = 10_000;
 
     private static final int FLOOD_COUNT = 20;
     private static final int INVENTED_COUNT = News.LIMIT;
@@ -52,6 +63,9 @@ public class NodesScenario implements Scenario {
     /** By node and origin: the messages since the last check. */
     private final Map<List<Digest>, Integer> counts = new HashMap<>();
 
+    /** For each body that a node has sent: id of the message, sender and receiver. */
+    private final Set<List<Digest>> hops = new HashSet<>();
+
     private String violation;
     /** The message after all faults, or null. */
     private Payload last;
@@ -63,7 +77,57 @@ public class NodesScenario implements Scenario {
 
     /** Creates the protocol of a node. Tests plant bugs here. */
     Overlay overlay(final Host host, final String address, final BroadcastListener listener, final Limits limits) {
-        return new Overlay(host, NETWORK, address, "zone", listener, limits);
+        return new Overlay(host, NETWORK, address, "zone", listener, parts(limits));
+    }
+
+    /** Creates the parts of that protocol. Tests plant bugs here too. */
+    OverlayParts parts(final Limits limits) {
+        return new OverlayParts(limits);
+    }
+
+    /** Checks the chain of each body that a node sends. Liars obtain copies of some bodies, and delay some of their messages. */
+    private final class WatchedHost extends HostDecorator {
+        private final World world;
+
+        WatchedHost(final World world, final Host host) {
+            super(host);
+            this.world = world;
+        }
+
+        @Override
+        public void send(final Digest to, final Message message) {
+            if (message instanceof final Body body) {
+                check(body.message(), to);
+                final Digest spy = randomNode(world);
+                if (world.isLiar(spy) && !spy.equals(to)) {
+                    world.after(0, () -> leak(body, spy));
+                }
+            }
+            final boolean isLying = world.isLiar(self()) && world.nanoTime() < TimeUnit.MILLISECONDS.toNanos(FAULTY_MS);
+            if (isLying && world.random().nextInt(DELAY_INTERVAL) == 0) {
+                after(world.random().nextLong(LONGEST_DELAY_MS), () -> super.send(to, message));
+            } else {
+                super.send(to, message);
+            }
+        }
+
+        private void check(final AuthenticatedMessage message, final Digest to) {
+            hops.add(List.of(message.id(), self(), to));
+            final List<AuthenticatedMessage.Hop> chain = message.chain();
+            for (int i = 1; i < chain.size(); i++) {
+                if (!hops.contains(List.of(
+                        message.id(), chain.get(i - 1).node(), chain.get(i).node()))) {
+                    violation = "a node has accepted a message from a node that has not sent it there";
+                }
+            }
+        }
+
+        private void leak(final Body body, final Digest spy) {
+            final Overlay overlay = world.protocol(spy, Overlay.class);
+            if (overlay != null) {
+                overlay.onMessage(self(), body);
+            }
+        }
     }
 
     private Overlay start(final World world, final Host host) {
@@ -85,7 +149,11 @@ public class NodesScenario implements Scenario {
                 violation = "a node has received too many messages of another one";
             }
         };
-        return overlay(host, address, listener, world.isLiar(host.self()) ? LIMITS.withoutOrigins() : LIMITS);
+        return overlay(
+                new WatchedHost(world, host),
+                address,
+                listener,
+                world.isLiar(host.self()) ? LIMITS.withoutOrigins() : LIMITS);
     }
 
     /** Sends many messages and invented nodes, if the node is a liar. */
@@ -175,6 +243,23 @@ public class NodesScenario implements Scenario {
         world.add(id, Overlay.stateOf(List.of(known.get(world.random().nextInt(known.size())))), factory);
     }
 
+    /** Checks a node that knows all others. */
+    private void checkClosest(final World world, final Digest node) {
+        final Digest digest =
+                new Digest(world.random().nextLong(), world.random().nextLong(), 0, 0);
+        final List<Digest> closest = world.nodes().stream()
+                .sorted(Comparator.<Digest>comparingInt(
+                                other -> LatticeCoordinates.distance(digest.placementSlot(), other.placementSlot()))
+                        .thenComparing(Comparator.naturalOrder()))
+                .limit(LatticeRouter.COUNT)
+                .toList();
+        if (!closest.equals(world.protocol(node, Overlay.class).closest(digest).stream()
+                .map(Member::node)
+                .toList())) {
+            violation = "a node has not found the closest nodes to a digest";
+        }
+    }
+
     @Override
     public String violation(final World world) {
         counts.clear();
@@ -198,6 +283,7 @@ public class NodesScenario implements Scenario {
             }
         }
         if (last == null) {
+            world.nodes().forEach(node -> checkClosest(world, node));
             last = broadcast(world, world.nodes().getFirst());
         }
         final long count = deliveries.values().stream()

@@ -76,6 +76,7 @@ public final class Overlay implements Protocol {
     /** By gone member, the oldest first: when this node has learned it. */
     private final Map<Digest, Long> goneNs = new LinkedHashMap<>();
 
+    private final LatticeRouter router;
     private final AdaptiveTopology topology;
     private final LatticeProtocol broadcast;
     /** News that the neighbours do not have yet. */
@@ -108,7 +109,7 @@ public final class Overlay implements Protocol {
             final String address,
             final String zone,
             final BroadcastListener listener) {
-        this(host, network, address, zone, listener, Limits.DEFAULT);
+        this(host, network, address, zone, listener, new OverlayParts(Limits.DEFAULT));
     }
 
     Overlay(
@@ -117,13 +118,14 @@ public final class Overlay implements Protocol {
             final String address,
             final String zone,
             final BroadcastListener listener,
-            final Limits limits) {
+            final OverlayParts parts) {
         this.host = host;
         this.network = network;
         this.address = address;
         this.zone = zone;
         this.listener = listener;
-        this.limits = limits;
+        limits = parts.limits();
+        router = parts.router(members);
         topology = new AdaptiveTopology(host, members, this::suspect);
         broadcast = new LatticeProtocol(
                 host,
@@ -131,7 +133,7 @@ public final class Overlay implements Protocol {
                 members,
                 topology::neighbours,
                 message -> listener.onBroadcast(message.origin(), message.id(), message.payload()),
-                limits);
+                parts);
     }
 
     /**
@@ -144,7 +146,7 @@ public final class Overlay implements Protocol {
         return new State(0, known);
     }
 
-    /** Returns all known nodes, in the order of their sites. */
+    /** Returns all known nodes, in the order of their sites. The result is the same object until one of them changes. */
     public List<Member> members() {
         return members.all();
     }
@@ -179,15 +181,15 @@ public final class Overlay implements Protocol {
      * @return three nodes, the closest one first; fewer if there are no more.
      */
     public List<Member> closest(final Digest digest) {
-        return LatticeRouter.closest(members, digest);
+        return router.closest(digest);
     }
 
     /**
-     * Sends a message to all nodes. After 1,000 messages at once, it sends 20 per second, and the others wait.
+     * Sends a message to all nodes. After 1,000 messages at once, it sends 20 per second, and the others wait. After a start,
+     * all messages wait until the node has written its incarnation to disk.
      *
      * @param payload    of the message.
-     * @param deadlineMs time until the result, if not all nodes confirm before. The result never takes longer than
-     *                   30 s after the message was sent.
+     * @param deadlineMs longest wait for confirmations, from the moment the message leaves; at most 30 s.
      * @param onResult   receives the nodes that have the message, each with its signature.
      */
     public void broadcast(final Payload payload, final long deadlineMs, final Consumer<Certificate> onResult) {
@@ -197,11 +199,14 @@ public final class Overlay implements Protocol {
     /**
      * Excludes a node from the network for ever. Its key can never take part again.
      *
-     * @param node id, also of a node that is gone.
+     * @param node      id, also of a node that is gone.
+     * @param onDurable runs when this node has the removal on its disk. The others learn it soon.
      */
-    public void remove(final Digest node) {
-        host.signer()
-                .sign(Member.removal(network, node), signature -> learn(Member.removed(node, host.self(), signature)));
+    public void remove(final Digest node, final Runnable onDurable) {
+        host.signer().sign(Member.removal(network, node), signature -> {
+            learn(Member.removed(node, host.self(), signature));
+            host.persist(new State(incarnation, remembered()), onDurable);
+        });
     }
 
     @Override
@@ -209,7 +214,8 @@ public final class Overlay implements Protocol {
         if (persisted instanceof final State state) {
             incarnation = state.incarnation();
             state.members().forEach(member -> {
-                put(member);
+                // A suspicion needs its timer, and this node cannot tell how old it is. The pings will renew it.
+                put(member.state() == Member.State.SUSPECTED ? member.with(Member.State.ALIVE) : member);
                 peers.use(member.node(), 0, host.nanoTime());
             });
         }
@@ -217,7 +223,7 @@ public final class Overlay implements Protocol {
         raisedNs = host.nanoTime() - RAISE_NS;
         raiseIncarnation(incarnation + 1);
         topology.start();
-        broadcast.start(incarnation);
+        broadcast.start();
         host.after(GONE_PING_MS, this::pingGone);
         host.after(PERSIST_MS, this::persistMembers);
     }
@@ -244,6 +250,7 @@ public final class Overlay implements Protocol {
                 () -> host.signer()
                         .sign(Member.statement(network, host.self(), address, zone, incarnation), signature -> {
                             isRaising = false;
+                            broadcast.onDurable(incarnation);
                             learn(new Member(host.self(), address, zone, incarnation, signature, Member.State.ALIVE));
                         }));
     }
@@ -340,7 +347,7 @@ public final class Overlay implements Protocol {
                 compare(from, ping.hash());
             }
             case final Pong pong -> {
-                topology.onPong(from);
+                topology.onPong(from, pong.number());
                 compare(from, pong.hash());
             }
             case final PingFor request -> topology.onPingFor(from, request.silent());
@@ -488,6 +495,7 @@ public final class Overlay implements Protocol {
     private void sendNews() {
         final List<Member> latest = new ArrayList<>(news.values());
         news.clear();
+        topology.choose(); // so that a new neighbour receives this news too
         for (final Digest neighbour : topology.neighbours()) {
             send(neighbour, latest);
         }

@@ -3,6 +3,9 @@ package io.venation.overlay;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.node.Host;
+import io.venation.node.HostDecorator;
+import io.venation.node.Message;
 import io.venation.receipt.Digest;
 import io.venation.sim.World;
 import java.util.ArrayList;
@@ -16,7 +19,26 @@ final class FailureDetectionTest {
     private static final int COUNT = Integer.getInteger("venation.sim.nodes", 200);
     private static final int HOURS = Integer.getInteger("venation.sim.hours", 0);
 
-    private static World world() {
+    /** Counts the news that a node is gone. A node tells its neighbours if it declares one gone. */
+    private long goneCount;
+
+    private final class WatchedHost extends HostDecorator {
+        WatchedHost(final Host host) {
+            super(host);
+        }
+
+        @Override
+        public void send(final Digest to, final Message message) {
+            if (message instanceof final OverlayMessage.News news) {
+                goneCount += news.members().stream()
+                        .filter(member -> !member.isLive())
+                        .count();
+            }
+            super.send(to, message);
+        }
+    }
+
+    private World world() {
         final World world = new World(COUNT, Set.of(), null);
         final List<Member> all = new ArrayList<>();
         for (int i = 0; i < COUNT; i++) {
@@ -27,7 +49,8 @@ final class FailureDetectionTest {
             world.add(
                     member.node(),
                     Overlay.stateOf(all),
-                    host -> new Overlay(host, NETWORK, member.address(), "zone", (origin, id, payload) -> {}));
+                    host -> new Overlay(
+                            new WatchedHost(host), NETWORK, member.address(), "zone", (origin, id, payload) -> {}));
         }
         world.run(20_000);
         return world;
@@ -58,6 +81,7 @@ final class FailureDetectionTest {
             longestMs = Math.max(longestMs, ms);
             world.run(world.random().nextInt(1_000));
         }
+        assertTrue(goneCount > 0);
         System.out.println(COUNT + " nodes: all know that one is gone after " + longestMs + " ms");
     }
 
@@ -69,8 +93,9 @@ final class FailureDetectionTest {
                 world.pause(world.nodes().get(world.random().nextInt(COUNT)), 1_000);
             }
             world.run(1_000);
-            assertEquals(0, count(world, Member.State.GONE));
+            assertEquals(0, goneCount);
         }
+        assertEquals(0, count(world, Member.State.GONE));
         System.out.println(COUNT + " nodes, 1 % paused: none gone in " + (60 + HOURS * 3_600) + " s");
     }
 }

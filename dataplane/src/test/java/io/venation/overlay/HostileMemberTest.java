@@ -82,7 +82,7 @@ final class HostileMemberTest {
                                 deliveries.add(host.self());
                                 onDelivery.run();
                             },
-                            LIMITS));
+                            new OverlayParts(LIMITS)));
         }
         world.run(20_000);
         hostile = all.get(0).node();
@@ -289,7 +289,8 @@ final class HostileMemberTest {
                 Overlay.stateOf(overlay(honest).members().stream()
                         .filter(member -> member.node().equals(honest))
                         .toList()),
-                host -> new Overlay(host, NETWORK, "host:new", "zone", (origin, message, payload) -> {}, LIMITS));
+                host -> new Overlay(
+                        host, NETWORK, "host:new", "zone", (origin, message, payload) -> {}, new OverlayParts(LIMITS)));
         world.run(5_000);
         for (final Digest node : world.nodes()) {
             assertTrue(overlay(node).members().stream()

@@ -43,7 +43,7 @@ final class LatticeProtocolTest {
                     members,
                     () -> neighbours,
                     message -> deliveryNs.add(world.nanoTime()),
-                    Limits.DEFAULT);
+                    new OverlayParts(Limits.DEFAULT));
             members.around(host.self(), 2, member -> true, member -> neighbours.add(member.node()));
             for (int i = 0; i < 6; i++) {
                 neighbours.add(members.random(host.random(), member -> true).node());
@@ -52,7 +52,8 @@ final class LatticeProtocolTest {
 
         @Override
         public void onStart(final Message persisted) {
-            broadcast.start(1);
+            broadcast.start();
+            broadcast.onDurable(1);
         }
 
         @Override
@@ -126,7 +127,7 @@ final class LatticeProtocolTest {
         world.protocol(world.nodes().getFirst(), Node.class).broadcast.broadcast(PAYLOAD, 10_000, certificate -> {});
         world.run(10_000);
         assertEquals(count - deadCount, deliveryNs.size());
-        final long slowMs = deliveryNs.get(deliveryNs.size() * 999 / 1_000 - 1) / 1_000_000;
+        final long slowMs = deliveryNs.get(Math.ceilDiv(deliveryNs.size() * 999, 1_000) - 1) / 1_000_000;
         System.out.println(
                 count + " nodes, 20 % loss, 30 % dead: 99.9 % of the others have it after " + slowMs + " ms");
         assertTrue(slowMs <= 5_000, "slowMs=" + slowMs);

@@ -40,7 +40,7 @@ final class LatticeRouterTest {
                             .thenComparing(Member::node))
                     .limit(3)
                     .toList();
-            assertEquals(closest, LatticeRouter.closest(members, digest));
+            assertEquals(closest, new LatticeRouter(members).closest(digest));
         }
     }
 }

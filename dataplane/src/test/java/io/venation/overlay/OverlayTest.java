@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.venation.node.Host;
 import io.venation.node.HostDecorator;
 import io.venation.node.Message;
+import io.venation.node.Payload;
 import io.venation.overlay.OverlayMessage.News;
 import io.venation.receipt.Digest;
 import io.venation.sim.ScenarioContract;
 import io.venation.sim.World;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +45,59 @@ final class OverlayTest extends ScenarioContract {
         assertEquals(
                 ids.size(),
                 world.protocol(first.node(), Overlay.class).members().size());
+    }
+
+    /** After a crash, the node would use the same incarnation again. Its next messages could then seem to be old ones. */
+    @Test
+    void shouldBroadcastNothingBeforeItsIncarnationIsDurable() {
+        final World world = new World(1, Set.of(), null);
+        final Digest id = world.newId();
+        final List<Runnable> writes = new ArrayList<>();
+        final List<Payload> received = new ArrayList<>();
+        world.add(
+                id,
+                null,
+                host -> new Overlay(
+                        new HostDecorator(host) {
+                            @Override
+                            public void persist(final Message state, final Runnable onDurable) {
+                                writes.add(onDurable);
+                            }
+                        },
+                        new Digest(1, 2, 3, 4),
+                        "host:1",
+                        "zone",
+                        (origin, key, payload) -> received.add(payload)));
+        world.run(1);
+        final List<Payload> sent = List.of(Payload.of((byte) 1), Payload.of((byte) 2));
+        sent.forEach(payload -> world.protocol(id, Overlay.class).broadcast(payload, 1_000, certificate -> {}));
+        world.run(1_000);
+        assertEquals(List.of(), received);
+
+        writes.getFirst().run();
+        world.run(1_000);
+        assertEquals(sent, received);
+    }
+
+    @Test
+    void shouldLetTheListenerAnswerAnOwnMessage() {
+        final World world = new World(1, Set.of(), null);
+        final Digest id = world.newId();
+        final List<Payload> sent = List.of(Payload.of((byte) 1), Payload.of((byte) 2));
+        final List<Payload> received = new ArrayList<>();
+        world.add(
+                id,
+                null,
+                host -> new Overlay(host, new Digest(1, 2, 3, 4), "host:1", "", (origin, key, payload) -> {
+                    received.add(payload);
+                    if (received.size() == 1) {
+                        world.protocol(id, Overlay.class).broadcast(sent.getLast(), 1_000, certificate -> {});
+                    }
+                }));
+        world.run(1_000);
+        world.protocol(id, Overlay.class).broadcast(sent.getFirst(), 1_000, certificate -> {});
+        world.run(1_000);
+        assertEquals(sent, received);
     }
 
     /** Loses what a node tells about others in its first 900 ms. */

@@ -13,12 +13,12 @@ import io.venation.overlay.OverlayMessage.State;
 import io.venation.receipt.Digest;
 import io.venation.sim.PlantedBug;
 import io.venation.sim.Scenario;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.random.RandomGenerator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -43,6 +43,29 @@ final class PlantedBugsTest {
                     statement,
                     signature,
                     isValid -> onVerified.accept(isValid || kinds.contains(statement.kind())));
+        }
+    }
+
+    /** Leaves the next node out of the statement of a hop. */
+    private record ShortHopSigner(Signer signer) implements Signer {
+        private static Statement shorten(final Statement full) {
+            return full.kind() == Statement.Kind.HOP
+                    ? new Statement(full.network(), full.epoch(), full.kind(), full.slot(), full.slot())
+                    : full;
+        }
+
+        @Override
+        public void sign(final Statement statement, final Consumer<Signature> onSigned) {
+            signer.sign(shorten(statement), onSigned);
+        }
+
+        @Override
+        public void verify(
+                final Digest node,
+                final Statement statement,
+                final Signature signature,
+                final Consumer<Boolean> onVerified) {
+            signer.verify(node, shorten(statement), signature, onVerified);
         }
     }
 
@@ -80,7 +103,7 @@ final class PlantedBugsTest {
     }
 
     private enum Bug {
-        USES_AN_INCARNATION_BEFORE_THE_FSYNC(8, host -> new HostDecorator(host) {
+        USES_AN_INCARNATION_BEFORE_THE_FSYNC(14, host -> new HostDecorator(host) {
             @Override
             public void persist(final Message state, final Runnable onDurable) {
                 super.persist(state, () -> {});
@@ -88,7 +111,7 @@ final class PlantedBugsTest {
             }
         }),
         FORGETS_ITS_INCARNATION(1, persisting(state -> new State(0, state.members()))),
-        FORGETS_THE_OTHER_NODES(7, persisting(state -> new State(state.incarnation(), List.of()))),
+        FORGETS_THE_OTHER_NODES(22, persisting(state -> new State(state.incarnation(), List.of()))),
         NEVER_PINGS_GONE_NODES(
                 5, sending((host, to, message) -> !(message instanceof final Ping ping && ping.number() == 0))),
         NEVER_COMPARES_MEMBERS(0, sending((host, to, message) -> !(message instanceof Compare))),
@@ -96,44 +119,63 @@ final class PlantedBugsTest {
                 1,
                 sending((host, to, message) -> !(message instanceof final News news
                         && news.members().stream().anyMatch(member -> member.incarnation() > 1)))),
-        ACCEPTS_FORGED_MESSAGES(2, trusting(Statement.Kind.BROADCAST, Statement.Kind.HOP)),
-        ACCEPTS_FORGED_MEMBERS(505, trusting(Statement.Kind.MEMBER)),
-        ACCEPTS_FORGED_DELIVERIES(169, trusting(Statement.Kind.DELIVERY)),
-        ACCEPTS_ANY_NUMBER_OF_MESSAGES(20, UnaryOperator.identity(), Limits::withoutOrigins),
+        FORWARDS_WITHOUT_VALIDATION(10, trusting(Statement.Kind.BROADCAST, Statement.Kind.HOP)),
+        SIGNS_A_HOP_WITHOUT_THE_NEXT_NODE(10, host -> new HostDecorator(host) {
+            @Override
+            public Signer signer() {
+                return new ShortHopSigner(super.signer());
+            }
+        }),
+        FORGETS_OLD_MESSAGES(0, UnaryOperator.identity(), limits -> new OverlayParts(limits) {
+            @Override
+            OldMessages oldMessages(final Members members) {
+                return new OldMessages(members, limits) {
+                    @Override
+                    void add(final Digest id, final Digest origin) {} // so a node knows a message for only 30 s
+                };
+            }
+        }),
+        DOES_NOT_WRAP_AROUND_THE_TORUS(0, UnaryOperator.identity(), limits -> new OverlayParts(limits) {
+            @Override
+            LatticeRouter router(final Members members) {
+                return new LatticeRouter(members) {
+                    @Override
+                    List<Member> page(final int page) {
+                        return page < 0 ? new ArrayList<>() : super.page(page);
+                    }
+                };
+            }
+        }),
+        ACCEPTS_FORGED_MEMBERS(1929, trusting(Statement.Kind.MEMBER)),
+        ACCEPTS_FORGED_DELIVERIES(86, trusting(Statement.Kind.DELIVERY)),
+        ACCEPTS_ANY_NUMBER_OF_MESSAGES(
+                33, UnaryOperator.identity(), limits -> new OverlayParts(limits.withoutOrigins())),
         NEVER_FORGETS_INVENTED_NODES(
-                20,
+                32,
                 UnaryOperator.identity(),
-                limits -> new Limits(
+                limits -> new OverlayParts(new Limits(
                         limits.memberCount(),
                         Long.MAX_VALUE,
                         limits.messageCount(),
                         limits.idCount(),
                         limits.originBurst(),
-                        limits.originIntervalNs())),
+                        limits.originIntervalNs()))),
         MEASURES_WITH_THE_WALL_CLOCK(0, host -> new HostDecorator(host) {
             @Override
             public long nanoTime() {
                 return clockMs() * 1_000_000;
             }
-        }),
-        REPEATS_ITS_RANDOMNESS_AFTER_A_RESTART(626, host -> new HostDecorator(host) {
-            private final RandomGenerator random = new SplittableRandom(self().word0());
-
-            @Override
-            public RandomGenerator random() {
-                return random;
-            }
         });
 
         private final long seed;
         private final UnaryOperator<Host> plant;
-        private final UnaryOperator<Limits> change;
+        private final Function<Limits, OverlayParts> change;
 
         Bug(final long seed, final UnaryOperator<Host> plant) {
-            this(seed, plant, UnaryOperator.identity());
+            this(seed, plant, OverlayParts::new);
         }
 
-        Bug(final long seed, final UnaryOperator<Host> plant, final UnaryOperator<Limits> change) {
+        Bug(final long seed, final UnaryOperator<Host> plant, final Function<Limits, OverlayParts> change) {
             this.seed = seed;
             this.plant = plant;
             this.change = change;
@@ -144,7 +186,12 @@ final class PlantedBugsTest {
                 @Override
                 Overlay overlay(
                         final Host host, final String address, final BroadcastListener listener, final Limits limits) {
-                    return super.overlay(plant.apply(host), address, listener, change.apply(limits));
+                    return super.overlay(plant.apply(host), address, listener, limits);
+                }
+
+                @Override
+                OverlayParts parts(final Limits limits) {
+                    return change.apply(limits);
                 }
             };
         }

@@ -1,6 +1,7 @@
 package io.venation.overlay;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.node.Payload;
@@ -73,7 +74,7 @@ final class RemovalTest {
     @Test
     void shouldExcludeANodeForEver() {
         world.crash(nodes.get(7));
-        overlay(1).remove(nodes.get(0));
+        overlay(1).remove(nodes.get(0), () -> {});
         world.run(1_000);
         world.start(nodes.get(7)); // learns it later
         world.run(4_000);
@@ -92,7 +93,7 @@ final class RemovalTest {
     @Test
     void shouldIgnoreARemovalThatTheListenerRefuses() {
         kept = nodes.get(0);
-        overlay(1).remove(kept);
+        overlay(1).remove(kept, () -> {});
         world.run(5_000);
         assertEquals(List.of(), removers);
         overlay(0).broadcast(Payload.of((byte) 1), 5_000, certificate -> {});
@@ -102,7 +103,7 @@ final class RemovalTest {
 
     @Test
     void shouldRememberRemovedNodes() {
-        overlay(1).remove(nodes.get(0));
+        overlay(1).remove(nodes.get(0), () -> {});
         world.run(60_000);
         nodes.forEach(world::crash);
         nodes.forEach(world::start);
@@ -111,10 +112,20 @@ final class RemovalTest {
     }
 
     @Test
+    void shouldHaveARemovalOnDiskWhenItReportsIt() {
+        overlay(1).remove(nodes.get(0), () -> nodes.forEach(world::crash));
+        world.run(100);
+        assertNull(overlay(1), "the removal was not reported");
+        nodes.forEach(world::start);
+        world.run(5_000);
+        assertRemoved(0);
+    }
+
+    @Test
     void shouldRemoveANodeThatIsGone() {
         world.crash(nodes.get(0));
         world.run(20_000);
-        overlay(1).remove(nodes.get(0));
+        overlay(1).remove(nodes.get(0), () -> {});
         world.run(1_000);
         world.start(nodes.get(0));
         world.run(10_000);

@@ -13,6 +13,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Lets a new node found a network, or join one, before it runs. */
 final class FirstStart {
+    /** Follows the directory of a node in a message. */
+    static final String NEW_KEY =
+            " has a new key, so the network does not know this node. Join again: venation node start --join LINE";
+
     /** Time to reach the member that has invited a new node. */
     private static final long JOIN_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -30,9 +34,7 @@ final class FirstStart {
             return known;
         }
         if (directory.hasOldNetwork() && context.invitation == null) {
-            throw new IOException(
-                    directory.path() + " has a new key, so the network does not know this node. Join again:"
-                            + " venation node start --join LINE");
+            throw new IOException(directory.path() + NEW_KEY);
         }
         final Founding founding;
         if (context.invitation == null || context.invitation.isForGuests()) {

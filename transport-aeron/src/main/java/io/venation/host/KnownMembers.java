@@ -20,6 +20,8 @@ final class KnownMembers {
     /** The same nodes, as {@link KeyDirectory} needs them. */
     private final Map<Digest, TrustedNode> trusted = new ConcurrentHashMap<>();
 
+    private List<Member> published;
+
     KnownMembers(final NodeId self, final DatagramKeys datagramKeys) {
         this.self = self;
         this.datagramKeys = datagramKeys;
@@ -31,8 +33,12 @@ final class KnownMembers {
         return List.copyOf(trusted.values());
     }
 
-    /** Replaces the known nodes. One thread at a time. */
-    void publish(final List<Member> all) {
+    /** Replaces the known nodes. */
+    synchronized void publish(final List<Member> all) {
+        if (all == published) {
+            return; // the node calls this method after each message
+        }
+        published = all;
         for (final Member member : all) {
             final Member old = members.put(member.node(), member);
             if (member.state() == Member.State.REMOVED && (old == null || old.state() != Member.State.REMOVED)) {

@@ -569,7 +569,13 @@ final class Requests {
                             : "the join line is wrong or too old. Print a new one on that node: venation node invite");
             return;
         }
-        directory.keys().changeTrusted(nodes -> withMember(nodes, from));
+        if (directory.keys().changeTrusted(nodes -> withMember(nodes, from)).isRefused(from.id())) {
+            fail(
+                    output,
+                    "the node does not trust this one. On that machine: venation keys trust NAME " + from.id()
+                            + directory.keys().option());
+            return; // the connection is older than the removal
+        }
         final byte[] founder = new byte[ReceiptLayout.DIGEST_LENGTH];
         final byte[] nonce = new byte[ReceiptLayout.DIGEST_LENGTH];
         node.founding().founder().write(founder, 0);
@@ -585,6 +591,9 @@ final class Requests {
     /** Adds the permission to be a member. It survives a restart of this node, which may be the only one that knows the new one. */
     private static TrustedNodes withMember(final TrustedNodes nodes, final TrustedNode joining) {
         final TrustedNode known = nodes.find(joining.id());
+        if (nodes.isRefused(joining.id())) {
+            return nodes;
+        }
         if (known == null) {
             return nodes.with(TrustedNode.unnamed(joining.id(), List.of(Permission.MEMBER), ""));
         }
@@ -612,20 +621,15 @@ final class Requests {
     }
 
     private void remove(final MessageOutput output, final Digest removed) {
-        final boolean isRemoved = node.remove(removed);
-        Thread.startVirtualThread(() -> {
-            if (isRemoved) {
-                send(output, (buffer, header) -> new RemovedEncoder().wrapAndApplyHeader(buffer, 0, header));
-            } else {
-                fail(
-                        output,
-                        NodeId.of(removed)
-                                + (node.isProtected(removed)
-                                        ? ": keeps a ledger whose members do not trust each other. Replace it there first: venation"
-                                                + " ledger members NODE…"
-                                        : ": is not another node of the network. List them: venation node status"));
-            }
-        });
+        final Runnable answer =
+                () -> send(output, (buffer, header) -> new RemovedEncoder().wrapAndApplyHeader(buffer, 0, header));
+        if (!node.remove(removed, () -> Thread.startVirtualThread(answer))) {
+            final String reason = node.isProtected(removed)
+                    ? ": keeps a ledger whose members do not trust each other. Replace it there first: venation"
+                            + " ledger members NODE…"
+                    : ": is not another node of the network. List them: venation node status";
+            Thread.startVirtualThread(() -> fail(output, NodeId.of(removed) + reason));
+        }
     }
 
     /** Sends an answer of any length. */

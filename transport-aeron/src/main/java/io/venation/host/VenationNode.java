@@ -293,7 +293,17 @@ public final class VenationNode implements AutoCloseable {
         return members.zoneOf(node);
     }
 
-    private Runnable decode(
+    /** Decodes a message of any connection, as {@link Peers.Input} describes. */
+    Runnable decode(final TrustedNode from, final MessageOutput output, final DirectBuffer message, final int length)
+            throws IOException {
+        try {
+            return dispatch(from, output, message, length);
+        } catch (final IndexOutOfBoundsException | IllegalArgumentException e) { // from the decoders of SBE
+            throw new IOException(from.name() + " has sent an invalid message", e);
+        }
+    }
+
+    private Runnable dispatch(
             final TrustedNode from, final MessageOutput output, final DirectBuffer message, final int length)
             throws IOException {
         await(started);
@@ -315,11 +325,12 @@ public final class VenationNode implements AutoCloseable {
         if (!members.isKnown(from)) {
             throw new IOException(from.name() + " is not a member of the network");
         }
-        if (named != null && NamedLedgers.isFor(message)) {
+        final boolean isMember = members.isMember(from); // a removed node reaches only the overlay, which tells it so
+        if (isMember && named != null && NamedLedgers.isFor(message)) {
             named.receive(node, message, length);
             return null;
         }
-        if (ledger != null && LedgerMessages.isFor(message)) {
+        if (isMember && ledger != null && LedgerMessages.isFor(message)) {
             ledger.messages().receive(node, message, length);
             return null;
         }
@@ -421,7 +432,18 @@ public final class VenationNode implements AutoCloseable {
      * @return one line for the user, or null.
      */
     public String failure() {
+        if (failure == null && hasNewKey()) {
+            failure = directory.path() + FirstStart.NEW_KEY;
+        }
         return failure == null && context.usesStore && ledger != null && ledger.trustsNobody() ? NO_STORE : failure;
+    }
+
+    private boolean hasNewKey() {
+        try {
+            return !directory.keys().key().id().digest().equals(id);
+        } catch (final IOException e) {
+            return false; // the connections continue with the old key too
+        }
     }
 
     /** Returns whether a node keeps a ledger whose members do not trust each other. Other nodes must not remove it from the network. */
@@ -473,16 +495,19 @@ public final class VenationNode implements AutoCloseable {
     /**
      * Removes another node from the network. With a store, this also frees the names of its key, which can be that of a user without a node.
      *
-     * @return false if this node does not know the other one.
+     * @param onDurable runs when the overlay has the removal on disk; at once if the node is not a member.
+     * @return false if this node does not know the other one. The action then never runs.
      */
-    boolean remove(final Digest node) {
+    boolean remove(final Digest node, final Runnable onDurable) {
         final boolean isMember =
                 overlay.members().stream().anyMatch(member -> member.node().equals(node));
         if (node.equals(id) || !isMember && store == null || isProtected(node)) {
             return false;
         }
         if (isMember) {
-            overlay.remove(node);
+            overlay.remove(node, onDurable);
+        } else {
+            onDurable.run();
         }
         if (store != null) {
             store.lose(node);

@@ -302,23 +302,15 @@ final class TryCommandTest {
         assertEquals("<p>Hello", Files.readString(folder.resolve("site-copy/index.html")));
     }
 
-    /** {@code .ci/run} does the same with a ledger, and for longer. */
+    /** {@code .ci/run} does the same for 20 s. */
     @Test
     void shouldSurviveFaults() throws Exception {
         final CommandRun run = Forked.withInput(
-                new byte[0],
-                "try",
-                "nodes",
-                "--nodes",
-                "4",
-                "--port",
-                "0",
-                "--seconds",
-                String.valueOf(SECONDS),
-                "--json");
+                new byte[0], "try", "nodes", "--port", "0", "--seconds", String.valueOf(SECONDS), "--json");
         assertEquals(0, run.exitCode(), run::toString);
         final Map<String, Object> result = JSON.std.mapFrom(run.out());
         assertEquals(true, result.get("ok"), run::toString);
         assertTrue((int) result.get("messages") > 0, run::toString);
+        assertTrue(SECONDS < 1_200 || (int) result.get("faults") >= 300, run::toString);
     }
 }

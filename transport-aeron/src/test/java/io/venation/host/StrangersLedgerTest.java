@@ -111,7 +111,7 @@ final class StrangersLedgerTest {
             assertEquals(2, outcome.receipt().certificate().signatures().size(), "one of them is honest");
         }
         nodes.removeLast().close();
-        assertFalse(nodes.getFirst().remove(nodes.get(1).id().digest()), "one node cannot replace another");
+        assertFalse(nodes.getFirst().remove(nodes.get(1).id().digest(), () -> {}), "one node cannot replace another");
         final long height = put(nodes.getFirst(), "three").height();
         final VenationNode again = launch("d", port, null);
         assertTrue(put(again, "four").height() > height);

@@ -5,9 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.aeron.FreePort;
+import io.venation.codec.cluster.GetFramesEncoder;
+import io.venation.codec.cluster.MessageHeaderEncoder;
+import io.venation.codec.node.JoinEncoder;
 import io.venation.host.NodeContext.Broadcast;
 import io.venation.node.Certificate;
 import io.venation.node.Payload;
@@ -32,6 +37,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,6 +114,82 @@ class VenationNodeTest {
         final IOException tooOld =
                 assertThrows(IOException.class, () -> launch(context("b").invitation(old)));
         assertTrue(tooOld.getMessage().contains("join line"), tooOld.getMessage());
+
+        final String line = first.invite(DAY_MS).line();
+        final Invitation wrong = Invitation.parse(line.substring(0, line.length() - 1) + (line.endsWith("0") ? 1 : 0));
+        final IOException refusal =
+                assertThrows(IOException.class, () -> launch(context("b").invitation(wrong)));
+        assertEquals(tooOld.getMessage(), refusal.getMessage()); // an answer, not the end of a wait
+    }
+
+    /** The removed node is still a member of the overlay, and still has a valid join line. */
+    @Test
+    void shouldRefuseAMemberWhoseKeyWasRemoved() throws Exception {
+        final VenationNode first = launch(context("a"));
+        final Invitation invitation = first.invite(DAY_MS);
+        final VenationNode second = launch(context("b").invitation(invitation));
+        awaitMembers(first, 2);
+        final KeyDirectory keys = directory("a").keys();
+
+        keys.remove(second.id().toString());
+        awaitMembers(first, 1);
+        second.close();
+        Files.delete(directory.resolve("b/network"));
+        final IOException refusal =
+                assertThrows(IOException.class, () -> launch(context("b").invitation(invitation)));
+        assertTrue(refusal.getMessage().contains("does not trust this node"), refusal.getMessage());
+
+        keys.changeTrusted(trusted -> trusted.with(TrustedNode.unnamed(second.id(), List.of(), "")));
+        launch(context("b").invitation(invitation));
+        awaitMembers(first, 2);
+    }
+
+    @Test
+    void shouldRefuseAJoinOnAConnectionFromBeforeTheRemoval() throws Exception {
+        final VenationNode first = launch(context("a"));
+        final NodeId removed = directory("b").keys().key().id();
+        final byte[] secret = first.invite(DAY_MS).secret();
+        final UnsafeBuffer join = new UnsafeBuffer(new byte[64]);
+        new JoinEncoder()
+                .wrapAndApplyHeader(join, 0, new io.venation.codec.node.MessageHeaderEncoder())
+                .putSecret(secret, 0, secret.length);
+        final KeyDirectory keys = directory("a").keys();
+        for (final boolean isRemoved : new boolean[] {false, true}) {
+            first.decode(TrustedNode.unnamed(removed, List.of(), ""), answer -> {}, join, join.capacity());
+            assertEquals(isRemoved, keys.trusted().find(removed) == null);
+            keys.remove(removed.toString());
+        }
+
+        keys.remove(first.id().toString());
+        try (NodeClient own = client("a", first)) {
+            own.status();
+        }
+    }
+
+    /** {@code decode} returns no action for the thread of the overlay if the ledger has taken the message. */
+    @Test
+    void shouldPassNoMessageOfARemovedNodeToTheLedger() throws Exception {
+        final VenationNode first =
+                launch(context("a").listen("127.0.0.1:" + FreePort.find(5)).ledger());
+        final VenationNode second = launch(context("b").invitation(first.invite(DAY_MS)));
+        awaitMembers(first, 2);
+        final TrustedNode sender = directory("a").keys().trusted().find(second.id());
+        final UnsafeBuffer request = new UnsafeBuffer(new byte[64]);
+        new GetFramesEncoder().wrapAndApplyHeader(request, 0, new MessageHeaderEncoder());
+        assertNull(first.decode(sender, answer -> {}, request, request.capacity()));
+
+        try (NodeClient client = client("a", first)) {
+            client.remove(second.id());
+        }
+        assertNotNull(first.decode(sender, answer -> {}, request, request.capacity()));
+    }
+
+    @Test
+    void shouldFailIfItsKeyIsReplaced() throws Exception {
+        final VenationNode node = launch(context("a"));
+        assertNull(node.failure());
+        directory("a").keys().rotate();
+        assertTrue(node.failure().contains("has a new key"), node.failure());
     }
 
     /** Returns a client with the key in a directory. */

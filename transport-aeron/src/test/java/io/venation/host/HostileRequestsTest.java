@@ -1,0 +1,114 @@
+package io.venation.host;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.management.ThreadMXBean;
+import io.venation.codec.node.MessageHeaderEncoder;
+import io.venation.node.Certificate;
+import io.venation.security.KeyDirectory;
+import io.venation.security.NodeId;
+import io.venation.security.TrustedNode;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Passes random and changed bytes to the decoders of requests and proofs. {@code OverlayCodecTest} does this for the protocol. */
+final class HostileRequestsTest {
+    private static final int COUNT = Integer.getInteger("venation.overlay.mutated", 10_000);
+    private static final long ALLOCATION_LIMIT = 4 << 20;
+    /** The JVM allocates memory when it runs a line for the first time. */
+    private static final int WARM_UP_COUNT = 1_000;
+
+    private static final int TEMPLATE_LIMIT = 50;
+
+    private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    private final SplittableRandom random = new SplittableRandom(15);
+    private VenationNode node;
+    private KeyDirectory keys;
+
+    @BeforeEach
+    void launch(@TempDir final Path folder) throws IOException {
+        keys = new KeyDirectory(NodeDirectory.keysIn(folder), new char[0]);
+        node = VenationNode.launch(new NodeContext(new NodeDirectory(folder, keys))
+                .listen("127.0.0.1:0")
+                .onError(error -> {}));
+    }
+
+    @AfterEach
+    void close() {
+        node.close();
+    }
+
+    private void assertLittleMemory(final int index, final long earlierBytes) {
+        final long bytes = threads.getCurrentThreadAllocatedBytes() - earlierBytes;
+        assertTrue(index < WARM_UP_COUNT || bytes < ALLOCATION_LIMIT, () -> "input " + index + ": " + bytes + " bytes");
+    }
+
+    /** Most bytes are zeros or small, so that many lengths are valid. */
+    private UnsafeBuffer request() {
+        final byte[] bytes = new byte[MessageHeaderEncoder.ENCODED_LENGTH + random.nextInt(100)];
+        for (int i = random.nextInt(8); i > 0; i--) {
+            bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(random.nextBoolean() ? 40 : 256);
+        }
+        final UnsafeBuffer message = new UnsafeBuffer(bytes);
+        new MessageHeaderEncoder()
+                .wrap(message, 0)
+                .schemaId(MessageHeaderEncoder.SCHEMA_ID)
+                .templateId(random.nextInt(TEMPLATE_LIMIT))
+                .blockLength(random.nextInt(Math.min(40, bytes.length - MessageHeaderEncoder.ENCODED_LENGTH + 1)));
+        return message;
+    }
+
+    /** The own key of a node may make all requests. The test does not carry them out. */
+    @Test
+    void shouldDecodeOrRefuseEachRequest() throws IOException {
+        final List<TrustedNode> senders = List.of(
+                TrustedNode.unnamed(node.id(), List.of(), ""),
+                TrustedNode.unnamed(NodeId.of(node.network()), List.of(), ""));
+        int refusedCount = 0;
+        for (int i = 0; i < COUNT; i++) {
+            final UnsafeBuffer message = request();
+            final long earlierBytes = threads.getCurrentThreadAllocatedBytes();
+            try {
+                node.decode(senders.get(i % 2), answer -> {}, message, message.capacity());
+            } catch (final IOException e) {
+                refusedCount++;
+            }
+            assertLittleMemory(i, earlierBytes);
+        }
+        assertTrue(refusedCount > 0 && refusedCount < COUNT / 2, "refusedCount=" + refusedCount);
+        assertEquals(1, keys.trusted().nodes().size(), "a stranger has joined");
+    }
+
+    @Test
+    void shouldRefuseEachChangedProof() throws Exception {
+        final byte[] data = {1, 2, 3};
+        final Certificate certificate = node.broadcast(data, 10_000).get().certificate();
+        final byte[] proof = new DeliveryProof(certificate, data).toBytes();
+        for (int i = 0; i < COUNT; i++) {
+            final byte[] changed =
+                    Arrays.copyOf(proof, random.nextBoolean() ? proof.length : 1 + random.nextInt(2 * proof.length));
+            for (int j = random.nextInt(4); j > 0; j--) {
+                changed[random.nextInt(changed.length)] = (byte) random.nextInt();
+            }
+            final long earlierBytes = threads.getCurrentThreadAllocatedBytes();
+            try {
+                DeliveryProof.check(changed);
+                assertArrayEquals(proof, changed, "input " + i);
+            } catch (final IllegalArgumentException e) {
+                assertTrue(!Arrays.equals(proof, changed), "input " + i);
+            }
+            assertLittleMemory(i, earlierBytes);
+        }
+    }
+}
