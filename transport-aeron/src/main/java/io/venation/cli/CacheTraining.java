@@ -120,6 +120,12 @@ final class CacheTraining {
                         node.status().join();
                     }
                 }
+                run(
+                        "node",
+                        "status",
+                        "--json",
+                        "--dir",
+                        directory.resolve("second").toString());
                 write(first.ledger());
             }
         }
