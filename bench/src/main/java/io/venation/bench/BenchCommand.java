@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
             BenchLatencyCommand.class,
             BenchHandshakeCommand.class,
             BenchWorkCommand.class,
+            BenchNodesCommand.class,
             BenchLedgerCommand.class,
             BenchCutCommand.class,
             BenchTransactionsCommand.class,

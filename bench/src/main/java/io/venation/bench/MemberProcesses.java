@@ -88,6 +88,16 @@ final class MemberProcesses implements AutoCloseable {
                 .toNanos();
     }
 
+    /** Returns the shared memory that a process uses. Needs Linux. */
+    long sharedBytes(final int member) throws IOException {
+        final Path status =
+                Path.of("/proc", String.valueOf(members.get(member).process.pid()), "status");
+        return Files.readAllLines(status).stream()
+                .filter(line -> line.startsWith("RssShmem:"))
+                .mapToLong(line -> 1_024 * Long.parseLong(line.replaceAll("\\D", "")))
+                .sum();
+    }
+
     int count() {
         return members.size();
     }

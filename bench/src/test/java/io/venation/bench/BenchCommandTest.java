@@ -96,6 +96,7 @@ final class BenchCommandTest {
         "scaling --rounds 1 --threads 2, 2",
         "latency --seconds 1 --rate 1000 --rounds 1, 4",
         "handshake --seconds 1 --strangers 100 --rounds 1, 4",
+        "nodes --messages 5 --warm-up 0 --rounds 1 --idle 1, 6",
         "work --rounds 1 --millis 10, 2",
         "tree --rounds 1 --entries 20000, 10",
         "ledger --seconds 1 --warm-up 0 --rounds 1, 4",
