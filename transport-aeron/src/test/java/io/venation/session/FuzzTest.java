@@ -20,11 +20,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Passes the bytes of attackers to the decoders of datagrams, connections, sessions and statements. Each build replays the inputs in {@code src/test/corpus}.
- * With {@code -Plong}, Jazzer searches for inputs that reach other code, and stores those that fail there.
+ * With {@code -Plong}, Jazzer searches for inputs that reach other code or fail, and adds them to the corpus.
  *
  * <p>{@link #main} adds recorded conversations to the corpus, for example after a change of a schema.
  */
 public final class FuzzTest {
+    private static final String FOLDER_PROPERTY = "venation.fuzz.folder";
     private static final Path CORPUS = Path.of(System.getProperty("venation.root"), "transport-aeron/src/test/corpus");
 
     @TempDir
@@ -121,24 +122,34 @@ public final class FuzzTest {
     @EnabledIfSystemProperty(named = "venation.fuzz.seconds", matches = "\\d+")
     void shouldSurviveNewInputs(final Decoder decoder) throws Exception {
         final Path found = Files.createDirectory(folder.resolve("found"));
+        jazzer(decoder, "-max_total_time=" + System.getProperty("venation.fuzz.seconds"), found, decoder.corpus());
+        final String merged = jazzer(decoder, "-merge=1", decoder.corpus(), found);
+        assertTrue(merged.contains(" in 1 attempt"), merged); // after a crash, the merge skips the input
+    }
+
+    /** Runs Jazzer on the inputs of two directories. It adds those that reach other code to the first directory. Returns its output. */
+    private String jazzer(final Decoder decoder, final String option, final Path first, final Path second)
+            throws Exception {
         final Path output = folder.resolve("output");
         final Process process = new ProcessBuilder(Forked.java(
                         "-XX:+EnableDynamicAgentLoading",
                         "-Dvenation.root=" + System.getProperty("venation.root"),
+                        "-D" + FOLDER_PROPERTY + "=" + folder,
                         "com.code_intelligence.jazzer.Jazzer",
                         "--target_class=" + FuzzTest.class.getName(),
-                        "--target_args=" + decoder + " " + Files.createDirectory(folder.resolve("work")),
+                        "--target_args=" + decoder,
                         "--instrumentation_includes=io.venation.**",
                         "--disabled_hooks=com.code_intelligence.jazzer.sanitizers.*", // these decoders run no code
                         "--reproducer_path=" + folder,
                         "-artifact_prefix=" + decoder.corpus() + "/",
-                        "-max_total_time=" + System.getProperty("venation.fuzz.seconds"),
-                        found.toString(),
-                        decoder.corpus().toString()))
+                        option,
+                        first.toString(),
+                        second.toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
         assertEquals(0, process.waitFor(), () -> read(output));
+        return read(output);
     }
 
     private static String read(final Path output) {
@@ -151,9 +162,10 @@ public final class FuzzTest {
 
     private static Target target;
 
-    /** Called by Jazzer with the name of a decoder and a directory. */
+    /** Called by Jazzer with the name of a decoder. A merge calls it in two processes. */
     public static void fuzzerInitialize(final String[] arguments) throws IOException {
-        target = Decoder.valueOf(arguments[0]).open(Path.of(arguments[1]));
+        target = Decoder.valueOf(arguments[0])
+                .open(Files.createTempDirectory(Path.of(System.getProperty(FOLDER_PROPERTY)), "work"));
     }
 
     /** Called by Jazzer. */
