@@ -134,6 +134,7 @@ public class NodesScenario implements Scenario {
         final Set<Digest> delivered = new HashSet<>();
         deliveries.put(host.self(), delivered);
         hosts.put(host.self(), host);
+        counts.keySet().removeIf(pair -> pair.getFirst().equals(host.self())); // a start restores all quotas
         final String address = "127.0.0.1:" + ++startCount;
         addresses.put(host.self(), address);
         final BroadcastListener listener = (origin, id, payload) -> {

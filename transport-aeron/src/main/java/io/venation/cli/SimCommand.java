@@ -11,6 +11,7 @@ import io.venation.sim.Scenario;
 import io.venation.sim.Simulation;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
@@ -120,7 +121,7 @@ public final class SimCommand implements VenationCommand {
         }
         if (failed.isPresent()) {
             console.error("seed " + failed.get().seed() + " fails. Searching for the faults that it needs");
-            console.line(describe(name, failed.get(), simulation.reduce(failed.get()), json));
+            describe(name, failed.get(), simulation.reduce(failed.get()), json).forEach(console::line);
             return VenationMain.EXIT_FAILURE;
         }
         console.line(
@@ -140,8 +141,8 @@ public final class SimCommand implements VenationCommand {
         return fields;
     }
 
-    /** Describes a run that has failed, and the one with the fewest faults that still fails. */
-    static String describe(
+    /** Returns the lines about a run that has failed, and the one with the fewest faults that still fails. */
+    static List<String> describe(
             final String scenario,
             final Simulation.Result result,
             final Simulation.Result smallest,
@@ -152,12 +153,13 @@ public final class SimCommand implements VenationCommand {
             fields.put("seed", result.seed());
             fields.put("failure", result.failure());
             fields.put("faults", smallest.faults().stream().map(Fault::name).toList());
-            return Json.of(fields);
+            return List.of(Json.of(fields));
         }
-        return "seed " + result.seed() + " fails " + result.failure() + "\n"
-                + (smallest.faults().isEmpty()
+        return List.of(
+                "seed " + result.seed() + " fails " + result.failure(),
+                smallest.faults().isEmpty()
                         ? "it also fails without faults"
-                        : "it also fails with these faults alone: " + smallest.faults())
-                + "\nrepeat it: venation sim " + scenario + " --seed " + result.seed() + " --trace";
+                        : "it also fails with these faults alone: " + smallest.faults(),
+                "repeat it: venation sim " + scenario + " --seed " + result.seed() + " --trace");
     }
 }

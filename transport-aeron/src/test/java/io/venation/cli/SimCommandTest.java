@@ -52,10 +52,11 @@ final class SimCommandTest {
                         "seed " + failed.seed() + " fails after [\\d,]+ ms: a restart",
                         "it also fails with these faults alone: [CRASHES]",
                         "repeat it: venation sim nodes --seed " + failed.seed() + " --trace"),
-                SimCommand.describe("nodes", failed, smallest, false).lines().toList());
+                SimCommand.describe("nodes", failed, smallest, false));
         assertEquals(
                 List.of("CRASHES"),
-                Json.parse(SimCommand.describe("nodes", failed, smallest, true)).get("faults"));
+                Json.parse(SimCommand.describe("nodes", failed, smallest, true).getFirst())
+                        .get("faults"));
     }
 
     @Test
