@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 final class OverlayTest extends ScenarioContract {
     OverlayTest() {
-        super(NodesScenario::new, 300, 1);
+        super(NodesScenario::new, 200, 1);
     }
 
     /** They ping it at the same moments, and their first messages can be lost. */
