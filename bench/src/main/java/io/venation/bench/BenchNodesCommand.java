@@ -51,6 +51,7 @@ public final class BenchNodesCommand implements VenationCommand {
 
     private static final int ROUND_TRIPS_PER_SECOND = 10_000;
     private static final long POLL_MS = 50;
+    private static final long JOIN_NS = TimeUnit.MINUTES.toNanos(2);
     private static final Path LOOPBACK_BYTES = Path.of("/sys/class/net/lo/statistics/tx_bytes");
 
     @Spec
@@ -156,8 +157,11 @@ public final class BenchNodesCommand implements VenationCommand {
             directory.keys().trustMembers(() -> List.of(self));
             clients.add(NodeClient.connect(address, null, directory.keys()));
         }
+        final long startNs = System.nanoTime();
         for (final NodeClient client : clients) {
             while (aliveCount(client) < count) {
+                StoreCheck.that(
+                        System.nanoTime() - startNs < JOIN_NS, "the nodes have not found each other in two minutes");
                 Interruption.require();
                 Thread.sleep(POLL_MS);
             }

@@ -132,7 +132,7 @@ final class AdaptiveTopology {
         return latencies;
     }
 
-    /** Returns the neighbours that have been much slower than the others in the last seconds. Faster nodes replace the near ones among them. */
+    /** Returns the neighbours that have been much slower than the others in the last seconds. If such a node is a near neighbour, a faster one replaces it. */
     Set<Digest> slow() {
         final Map<Digest, Long> recentNs = new HashMap<>();
         neighbours.forEach((node, neighbour) -> {

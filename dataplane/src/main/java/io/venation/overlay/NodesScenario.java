@@ -39,7 +39,7 @@ public class NodesScenario implements Scenario {
     private static final long FAULTY_MS = 60_000;
     private static final long DEADLINE_MS = 5_000;
 
-    /** A liar delays one of so many messages. */
+    /** A liar delays one message in this many. */
     private static final int DELAY_INTERVAL = 8;
 
     private static final long LONGEST_DELAY_MS = 10_000;

@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /**
  * Sorts the events of a {@link World} by their time, then by the order in which they were added. It is a heap with four children
- * for each parent. The times are in an array of their own, because a {@code PriorityQueue} would take a quarter of the time of a simulation.
+ * for each parent. The times are in an array of their own, because a {@code PriorityQueue} took a sixth of the time of a simulation.
  */
 final class EventQueue {
     private static final int CHILD_COUNT = 4;

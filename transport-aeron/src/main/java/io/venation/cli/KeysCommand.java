@@ -97,7 +97,11 @@ public final class KeysCommand implements VenationCommand {
 
     void remove(final String node) throws IOException {
         try {
-            PasswordOption.withoutPassword(directory).remove(node);
+            if (!PasswordOption.withoutPassword(directory).remove(node)) {
+                console()
+                        .error("warning: " + node + " was not in the list. Only the keys in " + directory
+                                + " refuse it now. For a node that runs in DIR, add --keys DIR/keys");
+            }
         } catch (final IllegalArgumentException e) {
             throw new CommandFailure(e.getMessage(), e);
         }

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Lets a new node found a network, or join one, before it runs. */
 final class FirstStart {
-    /** Follows the directory of a node in a message. */
+    /** End of a message that begins with the directory of the node. */
     static final String NEW_KEY =
             " has a new key, so the network does not know this node. Join again: venation node start --join LINE";
 

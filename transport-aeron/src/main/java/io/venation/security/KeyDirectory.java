@@ -231,11 +231,12 @@ public final class KeyDirectory {
      * again. The refusal has no effect while the list contains the node again.
      *
      * @param node name in the list, or the id of any node.
+     * @return whether the list contained the node.
      * @throws IllegalArgumentException if the text is neither a listed name nor an id.
      * @throws IOException              if the files cannot be read or written.
      */
-    public void remove(final String node) throws IOException {
-        locked(() -> {
+    public boolean remove(final String node) throws IOException {
+        return locked(() -> {
             final TrustedNodes nodes = listed();
             final TrustedNode named = nodes.find(node);
             final NodeId id = named == null ? parseId(node) : named.id();
@@ -251,7 +252,7 @@ public final class KeyDirectory {
             if (line != null) {
                 write(TRUSTED, nodes.without(line.name()).text().getBytes(UTF_8));
             }
-            return null;
+            return line != null;
         });
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.security.KeyDirectory;
 import io.venation.security.Secrets;
 import java.io.IOException;
@@ -77,6 +78,19 @@ class KeysCommandTest {
                 "{\"removed\":\"site-a\"}\n",
                 keys("b", "remove", "site-a", "--json").out());
         assertEquals("", keys("b", "list").out());
+    }
+
+    /** The user may have meant the keys of a node, which are in another directory. */
+    @Test
+    void shouldWarnIfARemovedIdWasNotInTheList() throws IOException {
+        final String id =
+                JSON.std.mapFrom(keys("a", "--json").out()).get("node").toString();
+        keys("b", "trust", "site-a", id);
+        assertEquals("", keys("b", "remove", id).err());
+
+        final CommandRun again = keys("b", "remove", id);
+        assertEquals(0, again.exitCode(), again::toString);
+        assertTrue(again.err().contains("was not in the list"), again::toString);
     }
 
     @Test
