@@ -3,6 +3,9 @@
 
 #include "blake3_rounds.h"
 
+/* For blake3_short.h. __AVX2__ would not do, because some compilers define it for the portable kernels too. */
+#define BLAKE3_HAS_LANES256
+
 static inline __m256i y_add(__m256i a, __m256i b)
 {
     return _mm256_add_epi32(a, b);

@@ -8,6 +8,7 @@
  * A frame has 12 chunks. The left subtree has 8 chunks, the right one has 4. So n frames have 12n chunks, 6n parents of
  * chunks, 3n parents of those, n nodes that join the first two of each three, and n roots.
  */
+#include "blake3_short.h"
 
 /*
  * Frames hashed together. Their chaining values are on the stack. 16 frames have 192 chunks, which fill passes of 32,

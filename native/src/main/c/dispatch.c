@@ -11,7 +11,8 @@
 
 #define KERNELS_OF(isa, sha3, r96)                                                                                     \
     {                                                                                                                  \
-        blake3_chunks_##isa, blake3_parents_##isa, blake3_compress_##isa, blake3_frames_##isa, sha3, r96               \
+        blake3_chunks_##isa, blake3_parents_##isa, blake3_compress_##isa, blake3_short_##isa, blake3_frames_##isa,     \
+            sha3, r96                                                                                                  \
     }
 
 static const struct kernels PORTABLE = KERNELS_OF(portable, sha3_messages_portable, r96_histograms_portable);
@@ -66,7 +67,7 @@ static void detect(void)
 
 #define NEON_WITH(sha3)                                                                                                \
     {                                                                                                                  \
-        blake3_chunks_neon, blake3_parents_neon, blake3_compress_portable, blake3_frames_neon, sha3,                   \
+        blake3_chunks_neon, blake3_parents_neon, blake3_compress_portable, blake3_short_neon, blake3_frames_neon, sha3,\
             r96_histograms_neon                                                                                        \
     }
 

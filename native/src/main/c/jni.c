@@ -93,6 +93,17 @@ JNIEXPORT jint JNICALL ENTRY(blake3Compress)(JNIEnv *environment, jclass type, j
     return OK;
 }
 
+JNIEXPORT jint JNICALL ENTRY(blake3Short)(JNIEnv *environment, jclass type, jlong source, jlong lengths, jint count,
+                                          jlong digests)
+{
+    UNUSED;
+    if (count < 0) {
+        return BAD_ARGUMENT;
+    }
+    kernels()->blake3_short(in(source), in(lengths), (size_t)count, out(digests));
+    return OK;
+}
+
 JNIEXPORT jint JNICALL ENTRY(sha3Messages)(JNIEnv *environment, jclass type, jlong source, jlong stride, jlong length,
                                            jint count, jlong digests, jlong digest_stride)
 {

@@ -64,6 +64,9 @@ typedef void blake3_parents_kernel(const uint8_t *children, size_t parent_count,
 typedef void blake3_compress_kernel(const uint8_t *chaining_value, const uint8_t *block, uint32_t block_length,
                                     uint64_t counter, uint32_t flags, uint8_t *output);
 
+/* Computes the BLAKE3-256 digests of adjacent messages. lengths has a u32 for each, at most BLAKE3_CHUNK_LENGTH. */
+typedef void blake3_short_kernel(const uint8_t *source, const uint8_t *lengths, size_t count, uint8_t *digests);
+
 /* Computes the BLAKE3-256 digests of frames. flags is 0 or KEYED_HASH. */
 typedef void blake3_frames_kernel(const uint8_t *source, ptrdiff_t stride, size_t count, const uint8_t *key,
                                   uint32_t flags, uint8_t *digests, ptrdiff_t digest_stride);
@@ -83,6 +86,7 @@ struct kernels {
     blake3_chunks_kernel *blake3_chunks;
     blake3_parents_kernel *blake3_parents;
     blake3_compress_kernel *blake3_compress;
+    blake3_short_kernel *blake3_short;
     blake3_frames_kernel *blake3_frames;
     sha3_messages_kernel *sha3_messages;
     r96_histograms_kernel *r96_histograms;
@@ -91,6 +95,7 @@ struct kernels {
 blake3_chunks_kernel blake3_chunks_portable, blake3_chunks_avx2, blake3_chunks_avx512, blake3_chunks_neon;
 blake3_parents_kernel blake3_parents_portable, blake3_parents_avx2, blake3_parents_avx512, blake3_parents_neon;
 blake3_compress_kernel blake3_compress_portable, blake3_compress_avx2, blake3_compress_avx512;
+blake3_short_kernel blake3_short_portable, blake3_short_avx2, blake3_short_avx512, blake3_short_neon;
 blake3_frames_kernel blake3_frames_portable, blake3_frames_avx2, blake3_frames_avx512, blake3_frames_neon;
 sha3_messages_kernel sha3_messages_portable, sha3_messages_bmi, sha3_messages_avx2, sha3_messages_avx512,
     sha3_messages_lone_avx512, sha3_messages_neon, sha3_messages_neon_sha3;

@@ -192,6 +192,42 @@ static void check_blake3_nodes(size_t count)
     }
 }
 
+static void check_blake3_short(size_t count)
+{
+    static const uint32_t LENGTHS[] = {0, 1, 63, 64, 65, 128, 1023, 1024};
+    static uint8_t expected[COUNT_MAX * DIGEST_LENGTH];
+    uint32_t lengths[COUNT_MAX];
+    size_t total = 0;
+    for (size_t i = 0; i < count; i++) {
+        lengths[i] = random_below(2) == 0 ? LENGTHS[random_below(8)] : (uint32_t)random_below(BLAKE3_CHUNK_LENGTH + 1);
+        total += lengths[i];
+    }
+    const uint8_t *source = random_source(total), *next = source;
+    for (size_t i = 0; i < count; i++) {
+        uint32_t value[8], output[16], left = lengths[i], flags = BLAKE3_CHUNK_START;
+        memcpy(value, BLAKE3_IV, sizeof value);
+        do {
+            uint8_t block[64] = {0};
+            const uint32_t length = left < 64 ? left : 64;
+            memcpy(block, next, length);
+            next += length;
+            left -= length;
+            reference_compress(value, block, length, 0, left == 0 ? flags | BLAKE3_CHUNK_END | BLAKE3_ROOT : flags,
+                               output);
+            memcpy(value, output, sizeof value);
+            flags = 0;
+        } while (left > 0);
+        memcpy(expected + DIGEST_LENGTH * i, value, DIGEST_LENGTH);
+    }
+    EACH_VARIANT {
+        uint8_t *start = output_start();
+        variant->kernels.blake3_short(source, (const uint8_t *)lengths, count, start);
+        if (!outputs_are(start, DIGEST_LENGTH, DIGEST_LENGTH, count, expected)) {
+            fail(variant->name, "BLAKE3 of short messages", count, total);
+        }
+    }
+}
+
 static void check_sha3(size_t count, size_t length)
 {
     static uint8_t expected[COUNT_MAX * DIGEST_LENGTH];
@@ -418,6 +454,7 @@ static void check_count(size_t count)
 {
     check_blake3_frames(count);
     check_blake3_nodes(count);
+    check_blake3_short(count);
     check_r96(count);
     check_identify(count);
     check_receipts(count);

@@ -31,6 +31,11 @@ public class ReferenceKernels implements FrameKernels {
     }
 
     @Override
+    public void blake3Short(final long source, final long lengths, final int count, final long digests) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public void sha3(
             final long source,
             final long stride,

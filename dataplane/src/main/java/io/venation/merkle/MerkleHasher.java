@@ -14,9 +14,10 @@ import java.security.NoSuchAlgorithmException;
  * <p>One thread.
  */
 public final class MerkleHasher {
+    static final byte LEAF = 0;
+    static final byte NODE = 1;
+
     private static final int DIGEST_LENGTH = 32;
-    private static final byte LEAF = 0;
-    private static final byte NODE = 1;
     private static final VenationProvider PROVIDER = new VenationProvider();
     private static final ThreadLocal<MerkleHasher> BLAKE3 =
             ThreadLocal.withInitial(() -> new MerkleHasher(DigestAlgorithm.BLAKE3));

@@ -281,6 +281,34 @@ final class Blake3ScalarKernel {
     }
 
     /**
+     * Implements {@link FrameKernels#blake3Short}.
+     *
+     * @param source  address of the first message.
+     * @param lengths address of their lengths.
+     * @param count   number of messages.
+     * @param block   address of scratch memory, 64 bytes.
+     * @param digests address of the output.
+     */
+    static void shortMessages(
+            final long source, final long lengths, final int count, final long block, final long digests) {
+        long next = source;
+        for (int i = 0; i < count; i++) {
+            final long digest = digests + (long) i * VALUE_LENGTH;
+            final long end = next + Memory.getInt(lengths + (long) i * Integer.BYTES);
+            int flags = CHUNK_START;
+            putIv(digest);
+            for (; end - next > BLOCK_LENGTH; next += BLOCK_LENGTH) {
+                compress(digest, next, BLOCK_LENGTH, 0, flags, digest, false);
+                flags = 0;
+            }
+            Memory.fill(block, BLOCK_LENGTH, (byte) 0);
+            Memory.copy(next, block, end - next);
+            compress(digest, block, (int) (end - next), 0, flags | CHUNK_END | ROOT, digest, false);
+            next = end;
+        }
+    }
+
+    /**
      * Computes the digest of one frame. Its tree has the first 8 chunks in the left subtree and the last 4 in the right
      * one.
      *

@@ -24,6 +24,9 @@ public interface FrameKernels {
     int DIGEST_LENGTH = 32;
     /** Bytes of a receipt (lattice model §6). */
     int RECEIPT_LENGTH = 128;
+    /** Longest message of {@link #blake3Short} in bytes. */
+    int SHORT_LIMIT = 1_024;
+
     /** Number of R96 classes. */
     int CLASS_COUNT = 96;
     /** Bytes of one R96 histogram: 96 u32 little-endian. */
@@ -109,6 +112,16 @@ public interface FrameKernels {
             final long output) {
         Blake3ScalarKernel.compress(chainingValue, block, blockLength, counter, flags, output, true);
     }
+
+    /**
+     * Computes the BLAKE3-256 digests of short messages, such as the nodes of a Merkle tree.
+     *
+     * @param source  address of the first message. Each other one follows the one before without a gap.
+     * @param lengths address of a u32 for each message: its length, 0..1,024.
+     * @param count   number of messages.
+     * @param digests address of the output, {@code count} × 32 bytes.
+     */
+    void blake3Short(long source, long lengths, int count, long digests);
 
     /**
      * Computes the SHA3-256 digests (FIPS 202) of messages that have the same length, such as frames, histograms or

@@ -83,6 +83,11 @@ public final class NativeFrameKernels implements FrameKernels {
     }
 
     @Override
+    public void blake3Short(final long source, final long lengths, final int count, final long digests) {
+        check(NativeHash.blake3Short(source, lengths, count, digests));
+    }
+
+    @Override
     public void sha3(
             final long source,
             final long stride,

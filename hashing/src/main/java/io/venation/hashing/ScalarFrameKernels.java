@@ -78,6 +78,12 @@ public final class ScalarFrameKernels implements FrameKernels {
     }
 
     @Override
+    public void blake3Short(final long source, final long lengths, final int count, final long digests) {
+        Blake3ScalarKernel.shortMessages(source, lengths, count, values, digests);
+        Reference.reachabilityFence(this);
+    }
+
+    @Override
     public void sha3(
             final long source,
             final long stride,

@@ -121,6 +121,12 @@ public final class VectorFrameKernels implements FrameKernels {
     }
 
     @Override
+    public void blake3Short(final long source, final long lengths, final int count, final long digests) {
+        Blake3ScalarKernel.shortMessages(source, lengths, count, histograms, digests);
+        Reference.reachabilityFence(this);
+    }
+
+    @Override
     public void sha3(
             final long source,
             final long stride,

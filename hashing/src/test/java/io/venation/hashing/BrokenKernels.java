@@ -61,6 +61,11 @@ final class BrokenKernels implements FrameKernels {
     }
 
     @Override
+    public void blake3Short(final long source, final long lengths, final int count, final long digests) {
+        scalar.blake3Short(source, lengths, count, digests);
+    }
+
+    @Override
     public void sha3(
             final long source,
             final long stride,

@@ -15,9 +15,13 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -398,6 +402,33 @@ abstract class FrameKernelsTest {
                 assertEquals(GUARD, actual.get(ValueLayout.JAVA_BYTE, i), message);
                 assertEquals(GUARD, actual.get(ValueLayout.JAVA_BYTE, guard + length + i), message);
             }
+        }
+    }
+
+    @Test
+    void shouldHashShortMessagesOfAllLengths() {
+        final Random random = new Random(4);
+        final List<Integer> lengths = new ArrayList<>(
+                IntStream.rangeClosed(0, FrameKernels.SHORT_LIMIT).boxed().toList());
+        Collections.shuffle(lengths, random);
+        final byte[] messages =
+                new byte[lengths.stream().mapToInt(Integer::intValue).sum()];
+        random.nextBytes(messages);
+        final MemorySegment digests = arena.allocate((long) lengths.size() * DIGEST_LENGTH);
+        kernels.blake3Short(
+                bytes(messages).address(),
+                arena.allocateFrom(
+                                Memory.INT,
+                                lengths.stream().mapToInt(Integer::intValue).toArray())
+                        .address(),
+                lengths.size(),
+                digests.address());
+        for (int i = 0, from = 0; i < lengths.size(); from += lengths.get(i++)) {
+            final byte[] message = Arrays.copyOfRange(messages, from, from + lengths.get(i));
+            assertEquals(
+                    HexFormat.of().formatHex(Blake3Reference.hash(message, DIGEST_LENGTH)),
+                    hex(digests.asSlice((long) i * DIGEST_LENGTH, DIGEST_LENGTH)),
+                    "length=" + message.length);
         }
     }
 

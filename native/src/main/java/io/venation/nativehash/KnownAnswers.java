@@ -8,7 +8,7 @@ import java.util.HexFormat;
 /**
  * Checks the selected kernels against known results, before anything uses them.
  *
- * <p>The input is the all-zero frame (lattice model, section 7). The check covers BLAKE3 of frames and of single nodes,
+ * <p>The input is the all-zero frame (lattice model, section 7). The check covers BLAKE3 of frames, nodes and short messages,
  * SHA3-256, the R96 digest, sealing and verification, the receipt id, and the chain head.
  */
 final class KnownAnswers {
@@ -18,6 +18,11 @@ final class KnownAnswers {
     private static final int PARENT_AND_ROOT = 4 | 8;
 
     private static final String BLAKE3 = "819ad8f20ee2578f84eeb28b4aa852458c066911cce810767021030961e43e60";
+
+    /** Of 1,000 zeroes, and of no bytes. */
+    private static final String BLAKE3_SHORT = "e8d303b248309a611deca3391a7b07adfca71e98d91e216bd23dab50a4765ee3"
+            + "af1349b9f5f9a1a6a0404dea36dcc9499bcb25c9adc112b7cc9a93cae41f3262";
+
     private static final String SHA3 = "d81e93d78ee49e5510f5070123ead131699cce4f302a7573a3a68249f08c2499";
     private static final String R96 = "ebac7dcb0b4989128873274281ef9709720abf279017f78024c7441ab96096b9";
 
@@ -46,6 +51,9 @@ final class KnownAnswers {
             }
             if (!hex(blake3OfNodes(arena, frame)).equals(BLAKE3)) {
                 return "BLAKE3 of nodes";
+            }
+            if (!hex(blake3OfShortMessages(arena, frame)).equals(BLAKE3_SHORT)) {
+                return "BLAKE3 of short messages";
             }
             NativeHash.sha3Messages(frame, FRAME_LENGTH, FRAME_LENGTH, 1, digest.address(), DIGEST_LENGTH);
             if (!hex(digest).equals(SHA3)) {
@@ -87,6 +95,13 @@ final class KnownAnswers {
         NativeHash.blake3Parents(first, 1, key, 0, first + DIGEST_LENGTH);
         NativeHash.blake3Compress(key, first + DIGEST_LENGTH, 2 * DIGEST_LENGTH, 0, PARENT_AND_ROOT, output.address());
         return output.asSlice(0, DIGEST_LENGTH);
+    }
+
+    private static MemorySegment blake3OfShortMessages(final Arena arena, final long frame) {
+        final MemorySegment digests = arena.allocate(2 * DIGEST_LENGTH);
+        NativeHash.blake3Short(
+                frame, arena.allocateFrom(ValueLayout.JAVA_INT, 1_000, 0).address(), 2, digests.address());
+        return digests;
     }
 
     private static String hex(final MemorySegment digest) {

@@ -113,6 +113,17 @@ public final class NativeHash {
             long chainingValue, long block, int blockLength, long counter, int flags, long output);
 
     /**
+     * Computes the BLAKE3-256 digests of short messages, such as the nodes of a Merkle tree.
+     *
+     * @param source  address of the first message. Each other one follows the one before without a gap.
+     * @param lengths address of a u32 for each message: its length, 0..1,024.
+     * @param count   number of messages.
+     * @param digests address of the output, {@code count} × 32 bytes.
+     * @return {@link #OK} or {@link #BAD_ARGUMENT}.
+     */
+    public static native int blake3Short(long source, long lengths, int count, long digests);
+
+    /**
      * Computes the SHA3-256 digests (FIPS 202) of messages that have the same length.
      *
      * @param source       address of the first message.
