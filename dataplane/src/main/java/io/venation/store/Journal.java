@@ -36,7 +36,7 @@ import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
  * writing zeroes first, and {@link #force} uses a channel. Reading uses {@code read}, so that a truncated file only
  * ends early.
  *
- * <p>One thread. {@link #force} may run on another one.
+ * <p>One thread at a time. {@link #force} may run on another one.
  */
 final class Journal implements AutoCloseable {
     /**
@@ -269,6 +269,7 @@ final class Journal implements AutoCloseable {
     void ensureRoom(final int count) throws IOException {
         if (bytes == null) {
             bytes = MappedBytes.mappedBytes(path.toFile(), CHUNK_LENGTH, 0);
+            bytes.singleThreadedCheckDisabled(true); // the store checks this, and its writer can change
         }
         allocateTo(offset(end + count + RESERVE_COUNT));
     }

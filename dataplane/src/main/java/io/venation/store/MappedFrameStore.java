@@ -33,7 +33,7 @@ import java.util.UUID;
  *          write frames to free slots ─► digests and receipts ─► journal ─► index
  * </pre>
  *
- * <p>The thread that opens the store is its writer. Only {@link #force}, {@link #position}, {@link #durablePosition}
+ * <p>The thread that opens the store is its writer, until it calls {@link #releaseWriter}. Only {@link #force}, {@link #position}, {@link #durablePosition}
  * and {@link #awaitDurable} may be called from other threads. Other threads and processes read through their own
  * {@link StoreReader}.
  *
@@ -195,6 +195,11 @@ public final class MappedFrameStore implements LocalStore {
             abandon();
             throw e;
         }
+    }
+
+    /** Lets another thread become the writer. The caller must pass the store on safely, for example with a lock. */
+    public void releaseWriter() {
+        assert owner.release();
     }
 
     // ---- put

@@ -23,6 +23,7 @@ import io.venation.seal.FrameVerifier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.AfterEach;
@@ -60,6 +61,23 @@ class MappedFrameStoreTest extends LocalStoreContract {
 
     private MappedFrameStore mapped() {
         return (MappedFrameStore) store;
+    }
+
+    /** Chronicle checks its thread only when the journal reaches the next chunk. */
+    @Test
+    void shouldLetAnotherThreadBecomeTheWriter() {
+        final long frame = arena.allocate(LatticeFrame.LENGTH, 64).address();
+        final long digest = arena.allocate(32, 8).address();
+        store.put(frame, LatticeFrame.LENGTH, 1, digest);
+        final Runnable fillChunk = () -> {
+            for (int i = 0; i < JournalCompaction.MIN_COUNT; i++) {
+                assertTrue(mapped().pin(digest));
+            }
+            mapped().releaseWriter();
+        };
+        fillChunk.run();
+        CompletableFuture.runAsync(fillChunk).join();
+        assertEquals(2L * JournalCompaction.MIN_COUNT, mapped().roots().get(Digest.read(digest)));
     }
 
     @Test
