@@ -187,7 +187,7 @@ public final class ConsensusClusters implements Clusters, Protocol {
         if (own.add(hash) && senderCount(epoch, hash) == (epoch.members().size() - 1) / 3 + 1) {
             unanswered.poll();
             final UnsafeBuffer answer = new UnsafeBuffer(answered.answer());
-            finish(Answer.decode(answer, 0, answer.capacity()));
+            finish(epoch, Answer.decode(answer, 0, answer.capacity()));
         }
         if (own.size() > ANSWER_LIMIT) {
             own.removeFirst();
@@ -202,8 +202,8 @@ public final class ConsensusClusters implements Clusters, Protocol {
                 .count();
     }
 
-    private void finish(final Answer answer) {
-        ledger.get().onAnswer(answer);
+    private void finish(final Epoch epoch, final Answer answer) {
+        ledger.get().onAnswer(epoch, answer);
         ledger.get().sendCommands();
     }
 
@@ -256,6 +256,11 @@ public final class ConsensusClusters implements Clusters, Protocol {
     @Override
     public void onSplit(final Digest node) {
         others.onSplit(node);
+    }
+
+    @Override
+    public void onDifference(final LedgerState one, final LedgerState other) {
+        others.onDifference(one, other);
     }
 
     @Override
@@ -441,7 +446,7 @@ public final class ConsensusClusters implements Clusters, Protocol {
 
         private void answer(final Digest node, final Answer answer) {
             if (node.equals(self())) {
-                after(0, () -> finish(answer)); // not inside of a call from the ledger
+                after(0, () -> finish(epoch, answer)); // not inside of a call from the ledger
             } else if (!epoch.members().contains(node)) {
                 final UnsafeBuffer buffer = new UnsafeBuffer(new byte[Answer.LENGTH_LIMIT]);
                 final byte[] bytes = new byte[answer.encode(buffer, 0)];

@@ -42,6 +42,14 @@ public interface Clusters {
     void onSplit(Digest node);
 
     /**
+     * Tells the user that the members have different states, as in {@link LedgerProtocol.Listener#onDifference}.
+     *
+     * @param one   of the states.
+     * @param other another one.
+     */
+    default void onDifference(final LedgerState one, final LedgerState other) {}
+
+    /**
      * Reports a node that has submitted an entry which no honest node makes. This proves nothing to others.
      *
      * @param node    that has signed the entry.

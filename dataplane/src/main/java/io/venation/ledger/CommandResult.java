@@ -2,6 +2,7 @@ package io.venation.ledger;
 
 import io.venation.codec.ledger.CommandResultDecoder;
 import io.venation.codec.ledger.CommandResultEncoder;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -23,15 +24,20 @@ public record CommandResult(long client, long number, long height, int index, by
                         + command.length
                         + CommandResultEncoder.resultHeaderLength()
                         + result.length];
-        new CommandResultEncoder()
-                .wrap(new UnsafeBuffer(bytes), 0)
+        encode(new CommandResultEncoder(), new UnsafeBuffer(bytes));
+        return bytes;
+    }
+
+    /** Writes the bytes of {@link #toBytes} to the beginning of a buffer, and returns their number. */
+    int encode(final CommandResultEncoder encoder, final MutableDirectBuffer buffer) {
+        return encoder.wrap(buffer, 0)
                 .client(client)
                 .number(number)
                 .height(height)
                 .index(index)
                 .putCommand(command, 0, command.length)
-                .putResult(result, 0, result.length);
-        return bytes;
+                .putResult(result, 0, result.length)
+                .encodedLength();
     }
 
     /** Decodes a result of {@link #toBytes}. */

@@ -26,7 +26,7 @@ public final class LedgerClient implements Ledger {
     /** Most commands that wait for their outcomes. */
     public static final int COMMAND_COUNT_LIMIT = ClientTable.RESULT_COUNT;
 
-    /** The client sends all commands again if it hears nothing for this time. */
+    /** The client sends all commands again if the first one has no outcome for this time. */
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
     /** Pause after a refusal. */
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -89,6 +89,10 @@ public final class LedgerClient implements Ledger {
     private int triedCount;
 
     private boolean isRegistering;
+
+    /** Whether the last answer was a refusal. The receipt of an earlier command must not delay the next attempt. */
+    private boolean isRefused;
+
     private long resendNs;
     private long usedNs;
 
@@ -143,6 +147,7 @@ public final class LedgerClient implements Ledger {
     public void reconnect() {
         sentCount = 0;
         isRegistering = false;
+        isRefused = false;
     }
 
     /**
@@ -181,6 +186,7 @@ public final class LedgerClient implements Ledger {
             makeToken(); // with the old one, the members could answer with the old id, whose next command has another
             // number
         }
+        final boolean isFirst = sentCount == 0;
         int work = 0;
         if (client == 0) {
             if (!isRegistering && connection.offer(frame.entry(), frame.seal(registration))) {
@@ -195,7 +201,7 @@ public final class LedgerClient implements Ledger {
         }
         if (work > 0) {
             usedNs = nowNs;
-            resendNs = nowNs + SILENCE_NS;
+            resendNs = isFirst ? nowNs + SILENCE_NS : resendNs;
         }
         return work;
     }
@@ -237,14 +243,17 @@ public final class LedgerClient implements Ledger {
         } else if (answer.client() == client) {
             switch (answer.code()) {
                 case APPLIED -> {
+                    isRefused = false;
                     for (int i = 0; i < answer.outcomes().size(); i++) {
                         finish(answer.first() + i, answer.outcomes().get(i));
                     }
-                    removeFinished();
-                    resendNs = nowNs + SILENCE_NS;
+                    removeFinished(nowNs);
                 }
                 case UNKNOWN_CLIENT -> expire();
-                default -> resendNs = Math.min(resendNs, nowNs + RETRY_NS);
+                default -> {
+                    isRefused = true;
+                    resendNs = Math.min(resendNs, nowNs + RETRY_NS);
+                }
             }
         }
     }
@@ -262,12 +271,13 @@ public final class LedgerClient implements Ledger {
      * Handles a receipt.
      *
      * @param receipt from the members.
+     * @param nowNs   as for {@link #doWork}.
      */
-    public void onReceipt(final CommitReceipt receipt) {
+    public void onReceipt(final CommitReceipt receipt, final long nowNs) {
         final CommandResult applied = receipt.applied();
         if (applied.client() == client) {
             finish(applied.number(), new Outcome(applied.height(), applied.index(), applied.result(), receipt));
-            removeFinished();
+            removeFinished(nowNs);
         }
     }
 
@@ -281,13 +291,16 @@ public final class LedgerClient implements Ledger {
         }
     }
 
-    private void removeFinished() {
+    private void removeFinished(final long nowNs) {
         int count = 0;
         while (count < waiting.size() && waiting.get(count).isDone) {
             count++;
         }
         remove(count);
         answered += count;
+        if (count > 0 && !isRefused) { // the outcomes of later commands must not delay the repetition of the first one
+            resendNs = nowNs + SILENCE_NS;
+        }
     }
 
     private void remove(final int count) {

@@ -214,6 +214,7 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
                 .map(proof -> proof.state().stateRoot())
                 .collect(Collectors.toSet());
         members.all().forEach(member -> member.machine().states().forEach(state -> needed.add(state.stateRoot())));
+        needed.addAll(members.otherStates());
         needed.addAll(clusters.savedStates());
         needed.addAll(provisionalWrites.roots());
         return needed;
@@ -602,9 +603,14 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     /**
      * Handles an answer to an entry that this node has sent.
      *
+     * @param epoch  whose cluster has answered. If it is over, the answer has no effect. After a recovery, the same client id and number
+     *               can belong to another command.
      * @param answer from the leader.
      */
-    public void onAnswer(final Answer answer) {
+    public void onAnswer(final Epoch epoch, final Answer answer) {
+        if (!epochs().contains(epoch)) {
+            return;
+        }
         client.onAnswer(answer, host.nanoTime());
         if (answer.client() == 0 && answer.code() == Code.OUT_OF_ORDER && answer.first() > 0) {
             nextEpoch.setAttempt(answer.first());
@@ -651,7 +657,7 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
             return;
         }
         if (protocol.history().isValid(receipt)) {
-            client.onReceipt(receipt);
+            client.onReceipt(receipt, host.nanoTime());
         } else if (protocol.history().signers(receipt.state()) != null) { // otherwise this node lacks the latest epoch
             protocol.ignore(from);
         }
@@ -699,5 +705,10 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     @Override
     public void onSplit(final Digest other) {
         clusters.onSplit(other);
+    }
+
+    @Override
+    public void onDifference(final LedgerState one, final LedgerState other) {
+        clusters.onDifference(one, other);
     }
 }

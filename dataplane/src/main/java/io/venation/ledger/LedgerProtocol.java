@@ -37,8 +37,11 @@ public final class LedgerProtocol implements Protocol {
     private static final long ANNOUNCE_NS = TimeUnit.MILLISECONDS.toNanos(900);
     /** Time after which a node reads another rival history, if it has learned nothing more about the last one. */
     private static final long RIVAL_NS = TimeUnit.SECONDS.toNanos(10);
-    /** Shortest time between two reports that the ledger is split. */
-    private static final long SPLIT_NS = TimeUnit.MINUTES.toNanos(1);
+    /** Shortest time between two reports that the ledger is split, or that the members have different states. */
+    private static final long REPORT_NS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Time for a majority to sign a state, after two members have signed different ones. */
+    private static final long DIFFERENCE_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** Receives the results, on the thread of the protocol. */
     public interface Listener {
@@ -64,6 +67,15 @@ public final class LedgerProtocol implements Protocol {
          * @param node on the other side.
          */
         void onSplit(Digest node);
+
+        /**
+         * Reports that this member and another one have signed different states at the same height, and that no state has been certified for some seconds
+         * since. Called at most once a minute.
+         *
+         * @param one   of the states.
+         * @param other another one.
+         */
+        void onDifference(LedgerState one, LedgerState other);
     }
 
     private final Host host;
@@ -96,6 +108,12 @@ public final class LedgerProtocol implements Protocol {
     private long rivalNs;
 
     private long splitNs;
+
+    /** An uncertified state of this member, and a different one of the same height; empty if there is none. */
+    private List<LedgerState> different = List.of();
+
+    /** When to report {@link #different}. */
+    private long differenceNs;
 
     /**
      * Creates the protocol of a node.
@@ -161,7 +179,7 @@ public final class LedgerProtocol implements Protocol {
         }
         announcedNs = host.nanoTime();
         rivalNs = announcedNs - RIVAL_NS;
-        splitNs = announcedNs - SPLIT_NS;
+        splitNs = announcedNs - REPORT_NS;
         repeat();
     }
 
@@ -172,6 +190,10 @@ public final class LedgerProtocol implements Protocol {
         }
         announce();
         host.after(REPEAT_MS, this::repeat);
+        if (!different.isEmpty() && host.nanoTime() - differenceNs >= 0) {
+            differenceNs = host.nanoTime() + REPORT_NS;
+            listener.onDifference(different.getFirst(), different.getLast());
+        }
     }
 
     private void send(final Vote vote) {
@@ -304,6 +326,7 @@ public final class LedgerProtocol implements Protocol {
         copy = copy == null || history.signers(copy.state()) == null ? null : copy;
         own = own == null || history.signers(own.state()) == null ? null : own;
         votes.removeIf(state -> history.signers(state) == null);
+        different = List.of();
     }
 
     /** Ignores a node for a second, because it has sent a wrong signature. */
@@ -407,7 +430,7 @@ public final class LedgerProtocol implements Protocol {
             if (head.state().isAfter(state())) {
                 accept(head);
             }
-        } else if (host.nanoTime() - splitNs >= SPLIT_NS) {
+        } else if (host.nanoTime() - splitNs >= REPORT_NS) {
             splitNs = host.nanoTime();
             listener.onSplit(from);
         }
@@ -442,6 +465,10 @@ public final class LedgerProtocol implements Protocol {
         final Head head = votes.add(from, vote);
         if (signers.isCertified(certificate(head))) {
             accept(head);
+        } else if (different.isEmpty() && own != null) {
+            final LedgerState other = votes.rivalOf(own.state());
+            different = other == null ? List.of() : List.of(own.state(), other);
+            differenceNs = host.nanoTime() + DIFFERENCE_NS;
         }
     }
 
@@ -475,6 +502,7 @@ public final class LedgerProtocol implements Protocol {
 
     private void accept(final Head head) {
         latest = head;
+        different = List.of();
         votes.removeIf(state -> !state.isAfter(head.state()));
         announce();
         listener.onState(head.state(), certificate(head));

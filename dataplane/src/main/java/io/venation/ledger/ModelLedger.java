@@ -130,7 +130,7 @@ public class ModelLedger implements AutoCloseable {
                         return;
                     }
                     if (isLeader() && world.isConnected(site.id, entry.sender.id)) {
-                        answers.forEach(entry.sender::answer);
+                        answers.forEach(answer -> entry.sender.answer(log.epoch, answer));
                     }
                 }
                 next++;
@@ -203,10 +203,10 @@ public class ModelLedger implements AutoCloseable {
             }
         }
 
-        void answer(final Answer answer) {
+        void answer(final Epoch epoch, final Answer answer) {
             final Answer received = Answer.decode(encoded, 0, answer.encode(encoded, 0));
             deliver(() -> {
-                node.onAnswer(received);
+                node.onAnswer(epoch, received);
                 node.sendCommands();
             });
         }

@@ -4,7 +4,6 @@ import io.venation.graph.RootKind;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.ledger.Answer.Code;
-import io.venation.ledger.WaitingReceipts.Executed;
 import io.venation.merkle.CompactRange;
 import io.venation.merkle.MerkleHasher;
 import io.venation.merkle.MerkleTree;
@@ -85,7 +84,7 @@ public class ReplicatedStateMachine {
     private final EpochPlans plans;
     private final KnownLiars liars = new KnownLiars();
     private final Function<byte[], Digest> evidence;
-    private final WaitingReceipts waiting = new WaitingReceipts(hasher);
+    private final WaitingReceipts waiting;
     private final PinnedStates states;
 
     private final UnsafeBuffer command = new UnsafeBuffer(0, 0);
@@ -163,6 +162,7 @@ public class ReplicatedStateMachine {
         states = new PinnedStates(store);
         plans = new EpochPlans(epoch);
         frame = new LogFrame(kernels);
+        waiting = new WaitingReceipts(hasher, kernels);
         writer = new TreeWriter(store, TreeSalt.OPEN, ValueForm.TYPED);
         application.onEpoch(epoch);
         if (epoch.number() == 1) {
@@ -474,29 +474,31 @@ public class ReplicatedStateMachine {
         }
         clients.use(client, commands.answered(), logTimeMs);
         final long first = Math.max(commands.first(), client.answered() + 1);
-        final List<Executed> executed = new ArrayList<>();
-        final List<Outcome> outcomes = new ArrayList<>();
-        for (long number = first;
-                number < commands.first() + commands.commands().size();
-                number++) {
+        final int count = commands.commands().size();
+        final List<Outcome> outcomes = new ArrayList<>(count);
+        waiting.beginFrame();
+        for (long number = first; number < commands.first() + count; number++) {
             final LogCommand.Command next = commands.commands().get((int) (number - commands.first()));
             final boolean isRepeated = number <= client.last();
-            final Outcome outcome = isRepeated ? client.result(number).outcome() : run(next.data(), executed.size());
+            final Outcome outcome = isRepeated ? client.result(number).outcome() : run(next.data(), outcomes.size());
             final CommandResult applied = new CommandResult(
                     client.id, number, outcome.height(), outcome.index(), next.data(), outcome.result());
-            final Digest leaf = hasher.leaf(applied.toBytes());
-            if (!isRepeated) {
-                clients.add(client, new ClientTable.Result(outcome, leaf));
-            } else if (!leaf.equals(client.result(number).leaf())) { // nothing was applied yet
-                return Answer.of(Code.OUT_OF_ORDER, client.id);
+            if (isRepeated
+                    && !hasher.leaf(applied.toBytes())
+                            .equals(client.result(number).leaf())) {
+                return Answer.of(Code.OUT_OF_ORDER, client.id); // nothing was applied yet
             }
-            executed.add(new Executed(applied, leaf, next.withReceipt()));
+            waiting.add(applied, next.withReceipt());
             outcomes.add(outcome);
         }
-        if (executed.isEmpty()) {
+        if (outcomes.isEmpty()) {
             return List.of();
         }
-        commit(timeMs, executed);
+        endFrame();
+        for (int i = (int) (client.last() + 1 - first); i < outcomes.size(); i++) {
+            clients.add(client, new ClientTable.Result(outcomes.get(i), waiting.leaf(i)));
+        }
+        makeStateIfDue(timeMs);
         return Answer.of(client.id, first, outcomes);
     }
 
@@ -518,14 +520,16 @@ public class ReplicatedStateMachine {
     /** Commits a frame that changes the ledger itself. */
     private List<Answer> commit(final long timeMs, final boolean withReceipt, final byte... output) {
         final CommandResult applied = new CommandResult(0, 0, height() + 1, 0, frame.payload(), output);
-        commit(timeMs, List.of(new Executed(applied, hasher.leaf(applied.toBytes()), withReceipt)));
+        waiting.beginFrame();
+        waiting.add(applied, withReceipt);
+        endFrame();
+        makeStateIfDue(timeMs);
         return Answer.of(0, 0, List.of(new Outcome(height(), 0, output, null)));
     }
 
-    private void commit(final long timeMs, final List<Executed> executed) {
-        isReceiptWanted |= executed.stream().anyMatch(Executed::withReceipt);
-        log.append(waiting.add(executed, frame.receiptId(), height()));
-        makeStateIfDue(timeMs);
+    private void endFrame() {
+        log.append(waiting.endFrame(frame.receiptId(), height()));
+        isReceiptWanted |= waiting.isWanted();
     }
 
     private void makeStateIfDue(final long timeMs) {

@@ -1,6 +1,7 @@
 package io.venation.ledger;
 
 import io.venation.node.Host;
+import io.venation.receipt.Digest;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -21,6 +22,9 @@ final class RunningMembers {
     private final Map<Epoch, LedgerMember> members = new LinkedHashMap<>();
     private final Set<Epoch> failed = new HashSet<>();
     private int failureCount;
+
+    /** See {@link #otherStates}. */
+    private final Set<Digest> otherStates = new HashSet<>();
 
     RunningMembers(final Host host, final Clusters clusters) {
         this.host = host;
@@ -54,6 +58,11 @@ final class RunningMembers {
         return failed.contains(epoch);
     }
 
+    /** Returns the last roots of the last member that had another state than the majority. An operator can look for the cause there. */
+    Set<Digest> otherStates() {
+        return otherStates;
+    }
+
     /** Forgets earlier failures, so that the next one leads to a short pause. */
     void forgetFailures() {
         failureCount = 0;
@@ -76,7 +85,10 @@ final class RunningMembers {
             members.remove(epoch);
             failed.add(epoch);
             clusters.fail(epoch, e);
-            if (!(e instanceof OtherStateException)) {
+            if (e instanceof OtherStateException) {
+                otherStates.clear();
+                member.machine().states().forEach(state -> otherStates.add(state.stateRoot()));
+            } else {
                 host.after(FAILURE_MS << failureCount, () -> failed.remove(epoch));
                 failureCount = Math.min(failureCount + 1, FAILURE_LIMIT);
             }

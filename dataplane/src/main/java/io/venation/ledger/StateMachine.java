@@ -8,7 +8,8 @@ import org.agrona.MutableDirectBuffer;
  * The state that a ledger replicates. Every member applies the same commands in the same order, and must get the same
  * results and the same root. So an implementation uses no clock, thread or randomness, and no order of a hash map.
  *
- * <p>One thread. A new object has an empty state.
+ * <p>Different threads call an implementation, one at a time. It needs no locks, but must not keep state in a
+ * {@link ThreadLocal}. A new object has an empty state.
  */
 public interface StateMachine {
     /** Longest result of a command in bytes. */

@@ -69,6 +69,18 @@ final class StateVotes {
         return new Head(vote.state(), equal);
     }
 
+    /** Returns another state that a member has signed at the same place of the log, or null. */
+    LedgerState rivalOf(final LedgerState state) {
+        for (final Member member : members.values()) {
+            for (final LedgerState other : member.signatures.keySet()) {
+                if (other.height() == state.height() && other.epoch() == state.epoch() && !other.equals(state)) {
+                    return other;
+                }
+            }
+        }
+        return null;
+    }
+
     /** Removes the signatures of some states. */
     void removeIf(final Predicate<LedgerState> isOld) {
         members.values().forEach(member -> member.signatures.keySet().removeIf(isOld));

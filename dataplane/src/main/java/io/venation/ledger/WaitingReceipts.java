@@ -1,6 +1,9 @@
 package io.venation.ledger;
 
+import io.venation.codec.ledger.CommandResultEncoder;
+import io.venation.hashing.FrameKernels;
 import io.venation.merkle.InclusionProof;
+import io.venation.merkle.MerkleBatch;
 import io.venation.merkle.MerkleHasher;
 import io.venation.merkle.MerkleTree;
 import io.venation.node.Certificate;
@@ -8,45 +11,72 @@ import io.venation.receipt.Digest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import org.agrona.ExpandableArrayBuffer;
 
 /** The commands whose clients wait for receipts, until the members have signed a state with them. One thread. */
 final class WaitingReceipts {
-    /** A command that was applied. The leaf is its hash. */
-    record Executed(CommandResult applied, Digest leaf, boolean withReceipt) {}
-
     private record Waiting(
             CommandResult applied, InclusionProof proof, Digest commandsRoot, Digest frameReceipt, long frame) {}
 
     private final MerkleHasher hasher;
+
+    /** The commands of the current frame, and those of them that need a receipt, by index. */
+    private final MerkleBatch commands;
+
+    private final Map<Integer, CommandResult> wanted = new LinkedHashMap<>();
+    private int commandCount;
+
+    private final CommandResultEncoder encoder = new CommandResultEncoder();
+    private final ExpandableArrayBuffer encoded = new ExpandableArrayBuffer();
     private final Deque<Waiting> waiting = new ArrayDeque<>();
 
-    WaitingReceipts(final MerkleHasher hasher) {
+    WaitingReceipts(final MerkleHasher hasher, final FrameKernels kernels) {
         this.hasher = hasher;
+        commands = new MerkleBatch(kernels);
+    }
+
+    /** Begins a frame. The one before need not have ended. */
+    void beginFrame() {
+        commands.clear();
+        wanted.clear();
+        commandCount = 0;
+    }
+
+    /** Adds the next command of the frame. */
+    void add(final CommandResult applied, final boolean withReceipt) {
+        final int length = applied.encode(encoder, encoded);
+        commands.add(encoded.byteArray(), length);
+        if (withReceipt) {
+            wanted.put(commandCount, applied);
+        }
+        commandCount++;
+    }
+
+    /** Returns whether a command of the frame needs a receipt. */
+    boolean isWanted() {
+        return !wanted.isEmpty();
     }
 
     /**
-     * Adds the commands of a frame.
+     * Ends the frame.
      *
      * @param frameReceipt identifies the frame.
      * @param frame        its index in the log.
      * @return the leaf of the frame in the Merkle tree of the log.
      */
-    Digest add(final List<Executed> executed, final Digest frameReceipt, final long frame) {
-        final MerkleTree commands = new MerkleTree(hasher);
-        executed.forEach(each -> commands.append(each.leaf));
-        final Digest commandsRoot = commands.head().root();
-        for (int i = 0; i < executed.size(); i++) {
-            if (executed.get(i).withReceipt) {
-                waiting.add(new Waiting(
-                        executed.get(i).applied,
-                        commands.inclusionProof(i, executed.size()),
-                        commandsRoot,
-                        frameReceipt,
-                        frame));
-            }
-        }
+    Digest endFrame(final Digest frameReceipt, final long frame) {
+        final Digest commandsRoot = commands.finish();
+        wanted.forEach((index, applied) ->
+                waiting.add(new Waiting(applied, commands.inclusionProof(index), commandsRoot, frameReceipt, frame)));
         return CommitReceipt.frameLeaf(hasher, frameReceipt, commandsRoot);
+    }
+
+    /** Returns the hash of a command of the last frame. */
+    Digest leaf(final int index) {
+        return commands.leaf(index);
     }
 
     /** Returns the receipts of the commands that a certified state contains. */

@@ -86,6 +86,22 @@ final class LedgerClientTest {
         assertEquals(0, client.doWork(nowNs + SECOND_NS));
     }
 
+    @Test
+    void shouldRepeatACommandWhileLaterOnesHaveAnswers() {
+        put(0);
+        work();
+        put(1);
+        client.doWork(nowNs);
+        answers.clear();
+        for (int i = 2; i <= 4; i++) {
+            nowNs += SECOND_NS / 2;
+            put(i);
+            work();
+        }
+        assertEquals(0, client.waitingCount());
+        assertEquals(5, outcomes.size());
+    }
+
     /** A hostile node can register in the name of this one, which then receives the answer. */
     @Test
     void shouldIgnoreTheIdOfAnotherClient() {
@@ -186,7 +202,7 @@ final class LedgerClientTest {
         assertNull(outcomes.getFirst().receipt());
         assertEquals(2, client.waitingCount());
         member.machine.tick(3);
-        member.certify(member.history().network()).forEach(client::onReceipt);
+        member.certify(member.history().network()).forEach(receipt -> client.onReceipt(receipt, nowNs));
         assertEquals(2, outcomes.size());
         assertNotNull(outcomes.getLast().receipt());
         assertEquals(0, client.waitingCount());

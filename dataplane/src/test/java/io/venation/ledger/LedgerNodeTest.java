@@ -76,7 +76,7 @@ final class LedgerNodeTest implements Clusters {
         node.submit(new UnsafeBuffer(command), 0, command.length, true, outcomes::add);
         node.sendCommands();
         while (!answers.isEmpty()) {
-            node.onAnswer(answers.removeFirst());
+            node.onAnswer(node.history().latest(), answers.removeFirst());
             node.sendCommands();
         }
         world.run(10);
@@ -227,6 +227,25 @@ final class LedgerNodeTest implements Clusters {
         }
     }
 
+    /** After a recovery, a client can get the same id again. */
+    @Test
+    void shouldIgnoreTheAnswersOfAnEpochThatARecoveryHasEnded() {
+        start(OrderedMap::new);
+        put((byte) 1);
+        world.run(2_000);
+        node.submit(new UnsafeBuffer(new byte[0]), 0, 0, false, outcomes::add);
+        receipts.forEach(node::onReceipt);
+        node.sendCommands();
+        final Answer late = answers.removeLast();
+        final int count = outcomes.size();
+        assertTrue(node.recover(List.of(founder)));
+        world.run(100);
+        node.onAnswer(founding.latest(), late);
+        assertEquals(count, outcomes.size());
+        node.onAnswer(node.history().latest(), late);
+        assertEquals(count + 1, outcomes.size());
+    }
+
     /** Another member can have planned an epoch. */
     @Test
     void shouldFindTheNextAttempt() {
@@ -238,7 +257,7 @@ final class LedgerNodeTest implements Clusters {
         apply(founder, frame.entry(), length);
         node.replaceMembers(List.of(founder));
         world.run(10);
-        node.onAnswer(answers.removeFirst());
+        node.onAnswer(node.history().latest(), answers.removeFirst());
         node.replaceMembers(List.of(founder));
         world.run(10);
         assertEquals(
@@ -356,7 +375,8 @@ final class LedgerNodeTest implements Clusters {
         world.run(10_000);
         timeMs = 0;
         for (final byte[] entry : List.copyOf(log)) { // its cluster repeats the log, with the same times
-            apply(founder, new UnsafeBuffer(entry), entry.length).forEach(node::onAnswer);
+            apply(founder, new UnsafeBuffer(entry), entry.length)
+                    .forEach(answer -> node.onAnswer(founding.latest(), answer));
         }
         world.run(10_000);
         receipts.forEach(node::onReceipt);
@@ -437,7 +457,7 @@ final class LedgerNodeTest implements Clusters {
             hasNextLog = true;
             node.replaceMembers(List.of(founder));
             world.run(10);
-            node.onAnswer(answers.removeFirst());
+            node.onAnswer(node.history().latest(), answers.removeFirst());
             world.run(10);
             ready.run();
             world.run(1_000);
@@ -483,7 +503,7 @@ final class LedgerNodeTest implements Clusters {
                             List::of));
             node.replaceMembers(List.of(id));
             world.run(10);
-            node.onAnswer(answers.removeFirst());
+            node.onAnswer(node.history().latest(), answers.removeFirst());
             world.run(10);
             ready.run();
             world.run(10);

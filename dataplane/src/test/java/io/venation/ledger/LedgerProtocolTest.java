@@ -35,6 +35,7 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
     private final List<Message> sent = new ArrayList<>();
     private final List<LedgerState> states = new ArrayList<>();
     private final List<Digest> splits = new ArrayList<>();
+    private final List<List<LedgerState>> differences = new ArrayList<>();
     private final Deque<Runnable> signatures = new ArrayDeque<>();
     private final LedgerProtocol protocol = new LedgerProtocol(this, member.history(), () -> List.of(other.id), this);
     /** Signatures that are not checked yet, because the processors are busy. */
@@ -124,6 +125,11 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
         splits.add(node);
     }
 
+    @Override
+    public void onDifference(final LedgerState one, final LedgerState another) {
+        differences.add(List.of(one, another));
+    }
+
     private static LedgerState state(final long epoch, final long height) {
         return new LedgerState(epoch, epoch, height, new Digest(height, 0, 0, 0), new Digest(height, 1, 0, 0), height);
     }
@@ -166,6 +172,34 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
         assertEquals(List.of(state(2, 8)), states);
         passASecond();
         assertEquals(List.of(Head.class), sent.stream().map(Object::getClass).toList());
+    }
+
+    /** For example, the state machine stores the time of its machine. Then no state has a majority. */
+    @Test
+    void shouldReportThatTheMembersHaveDifferentStates() {
+        protocol.onStart(null);
+        protocol.add(handOver());
+        final LedgerState wrong = new LedgerState(2, 2, 7, state(2, 7).logRoot(), new Digest(9, 9, 9, 9), 7);
+        protocol.sign(state(2, 7));
+        signatures.removeLast().run();
+        protocol.onMessage(
+                other.id, vote(wrong, other.sign(wrong.statement(network)).signature()));
+        passASecond();
+        assertEquals(List.of(), differences, "a third member could still sign");
+        for (int i = 0; i < 30; i++) {
+            passASecond();
+        }
+        assertEquals(List.of(List.of(state(2, 7), wrong)), differences);
+
+        protocol.sign(state(2, 8));
+        signatures.removeLast().run();
+        protocol.onMessage(
+                other.id,
+                vote(state(2, 8), other.sign(state(2, 8).statement(network)).signature()));
+        for (int i = 0; i < 100; i++) {
+            passASecond();
+        }
+        assertEquals(1, differences.size());
     }
 
     @Test

@@ -88,7 +88,7 @@ final class PlantedLedgerBugsTest {
                 return super.machine(host, history, first, store, map, kernels);
             }
         }),
-        BEGINS_TWO_ATTEMPTS(46, () -> new LedgerScenario() {
+        BEGINS_TWO_ATTEMPTS(156, () -> new LedgerScenario() {
             @Override
             ReplicatedStateMachine machine(
                     final Host host,

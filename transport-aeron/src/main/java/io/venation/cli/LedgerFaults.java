@@ -107,16 +107,17 @@ final class LedgerFaults {
         trial.print("node " + node.number() + " is killed");
     }
 
-    /** Deletes the ledger of a node. If a majority of the members lost their logs, the ledger would be lost. */
+    /** Deletes the ledger of a node, or only the archive with its log. If a majority of the members lost their logs, the ledger would be lost. */
     private void loseLog(final TriedNode node) throws IOException {
         if (!isLogLost && change.isDone() && change.join()) {
             isLogLost = true;
             trial.killNow(node);
+            final boolean isArchive = random.nextBoolean();
             try (DirectoryStream<Path> logs = Files.newDirectoryStream(
                     node.directory().path(), ledger == null ? "ledger" : "ledger-" + ledger + "-*")) {
-                logs.forEach(log -> IoUtil.delete(log.toFile(), true));
+                logs.forEach(log -> IoUtil.delete((isArchive ? log.resolve("archive") : log).toFile(), true));
             }
-            trial.print("node " + node.number() + " has lost its ledger");
+            trial.print("node " + node.number() + " has lost its " + (isArchive ? "archive" : "ledger"));
             trial.restart(node);
         }
     }

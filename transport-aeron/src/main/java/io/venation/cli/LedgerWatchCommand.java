@@ -68,7 +68,7 @@ final class LedgerWatchCommand implements Callable<Integer> {
                     client = client == null ? node.connect() : client;
                     final LedgerState latest = client.state(false).state();
                     isLost = false;
-                    if (latest.height() > state.height()) {
+                    if (latest.isAfter(state)) {
                         final Map<String, String> before = entries;
                         read(client, latest, start);
                         print(console, before);

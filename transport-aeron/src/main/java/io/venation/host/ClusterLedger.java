@@ -48,10 +48,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
@@ -73,7 +74,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * </pre>
  *
  * <p>Thread-safe. The outcomes arrive on the thread of the ledger. Do not call {@link #epoch} or {@link #state} on that thread,
- * or after {@link #close}: they wait for the thread.
+ * or after {@link #close}: they wait for the thread. After {@link #close}, no more outcomes arrive.
  */
 public final class ClusterLedger implements Ledger, AutoCloseable {
     private static final String EPOCHS = "epochs";
@@ -93,6 +94,34 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
             EmbeddedDriver driver,
             Supplier<List<Digest>> neighbours,
             ErrorHandler errors) {}
+
+    /** A command of the application. */
+    private final class Submitted implements Consumer<Outcome> {
+        private final byte[] command;
+        private final boolean withReceipt;
+        private final Consumer<Outcome> then;
+
+        Submitted(final byte[] command, final boolean withReceipt, final Consumer<Outcome> then) {
+            this.command = command;
+            this.withReceipt = withReceipt;
+            this.then = then;
+        }
+
+        /** Passes the command to the node. Returns false if the node is full. */
+        boolean pass() {
+            return node.submit(new UnsafeBuffer(command), 0, command.length, withReceipt, this) != BACK_PRESSURED;
+        }
+
+        @Override
+        public void accept(final Outcome outcome) {
+            waitingCount.decrementAndGet();
+            try {
+                then.accept(outcome);
+            } catch (final RuntimeException | Error e) { // the ledger continues
+                errors.onError(e);
+            }
+        }
+    }
 
     private final Shared shared;
     /** Sends a message of this ledger to another node. */
@@ -136,16 +165,16 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
 
     private LedgerState definitionsState;
     /**
-     * Submit commands to the node, in order. The node can be full before {@link #waitingCount} reaches its limit, because it
+     * Commands that the node does not have yet, in order. The node can be full before {@link #waitingCount} reaches its limit, because it
      * keeps finished commands until all earlier ones are finished.
      */
-    private final Queue<LongSupplier> submitted = new ConcurrentLinkedQueue<>();
+    private final Queue<Submitted> submitted = new ConcurrentLinkedQueue<>();
 
     /** Whether the thread of the ledger will look for submitted commands soon. */
     private final AtomicBoolean isWoken = new AtomicBoolean();
 
     /** Number of commands without an outcome, and of all commands. */
-    private int waitingCount;
+    private final AtomicInteger waitingCount = new AtomicInteger();
 
     private long submittedCount;
 
@@ -160,23 +189,18 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         this.arguments = arguments;
         this.shared = shared;
         this.directory = directory;
-        this.founding = founding;
         this.output = output;
         errors = shared.errors;
         final NodeKey key = directory.keys().key();
         self = key.id().digest();
         lies = new ProvenLies(directory.evidence(), errors);
         site = new ClusterSite(shared.driver, shared.channels.name(), streams, directory.ledger(), errors);
-        thread = new NodeThread("ledger", () -> {}, errors);
+        EpochMember.hideLogsWithoutArchive(site);
+        thread = new NodeThread("ledger", this::releaseStore, errors);
+        final CheckedSignatures signatures = new CheckedSignatures(self, new KeySigner(key, thread));
+        this.founding = new EpochHistory(founding.latest(), founding.nonce(), signatures::isValid);
         final ProtocolHost.Node parts = new ProtocolHost.Node(
-                self,
-                thread,
-                directory,
-                new KeySigner(key, thread),
-                clock,
-                SystemEpochClock.INSTANCE,
-                new SecureRandom(),
-                errors);
+                self, thread, directory, signatures, clock, SystemEpochClock.INSTANCE, new SecureRandom(), errors);
         host = new ProtocolHost(parts, EPOCHS, codec, output);
         consensusHost = new ProtocolHost(parts, CONSENSUS, consensusCodec, output);
         clusters = new EpochClusters(
@@ -287,6 +311,13 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         return true;
     }
 
+    /** The next action can run on the thread of a {@link LedgerService}. */
+    private void releaseStore() {
+        if (store != null) {
+            store.releaseWriter();
+        }
+    }
+
     /** Runs an action on the thread of the ledger, and waits for it. */
     private <T> T call(final Supplier<T> action) {
         final CompletableFuture<T> result = thread.call(action);
@@ -388,11 +419,13 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
     /**
      * Replaces the members from now on, whenever this node leads the ledger and {@link MemberChoice} finds better ones.
      *
-     * @param zones returns the zone of a node.
-     * @param trust whom the members trust.
+     * @param zones     returns the zone of a node.
+     * @param isRemoved returns whether a node has been removed from the network.
+     * @param trust     whom the members trust.
      */
-    void chooseMembers(final Function<Digest, String> zones, final Epoch.Trust trust) {
-        thread.run(() -> plan.chooseMembers(zones, trust));
+    void chooseMembers(
+            final Function<Digest, String> zones, final Predicate<Digest> isRemoved, final Epoch.Trust trust) {
+        thread.run(() -> plan.chooseMembers(zones, isRemoved, trust));
     }
 
     /** Works every {@value #IDLE_MS} ms. While commands wait, {@link #answers} wakes the thread more often. */
@@ -406,7 +439,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         final boolean isConnected = clusters.poll();
         final Epoch latest = node.history().latest();
         leader = latest.trust() == Epoch.Trust.MEMBERS ? clusters.leader(latest) : consensus.leader(latest);
-        while (!submitted.isEmpty() && submitted.peek().getAsLong() != BACK_PRESSURED) {
+        while (!submitted.isEmpty() && submitted.peek().pass()) {
             submitted.remove();
         }
         if (node.sendCommands()) {
@@ -431,28 +464,20 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         if (length > COMMAND_LIMIT) {
             throw new IllegalArgumentException("length=" + length + " not in 0.." + COMMAND_LIMIT);
         }
-        if (waitingCount == LedgerClient.COMMAND_COUNT_LIMIT) {
+        if (waitingCount.get() == LedgerClient.COMMAND_COUNT_LIMIT) {
             return BACK_PRESSURED;
         }
-        waitingCount++;
-        final UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
-        command.getBytes(offset, copy, 0, length);
-        final Consumer<Outcome> finish = outcome -> {
-            finish();
-            try {
-                then.accept(outcome);
-            } catch (final RuntimeException | Error e) { // the ledger continues
-                errors.onError(e);
-            }
-        };
-        submitted.add(() -> node.submit(copy, 0, length, withReceipt, finish));
+        waitingCount.incrementAndGet();
+        final byte[] copy = new byte[length];
+        command.getBytes(offset, copy);
+        submitted.add(new Submitted(copy, withReceipt, then));
         wakeSoon();
         return submittedCount++;
     }
 
     /** Lets the thread of the ledger work soon, unless it will do so anyway. Any thread. */
     private void wakeSoon() {
-        if (!isWoken.getAndSet(true)) {
+        if (!isWoken.get() && !isWoken.getAndSet(true)) {
             thread.run(this::wake);
         }
     }
@@ -460,10 +485,6 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
     private void wake() {
         isWoken.set(false);
         work();
-    }
-
-    private synchronized void finish() {
-        waitingCount--;
     }
 
     /**

@@ -11,12 +11,13 @@ import io.aeron.exceptions.AeronException;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.WorkSignal;
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NoOpLock;
-import org.agrona.concurrent.YieldingIdleStrategy;
+import org.agrona.concurrent.SleepingIdleStrategy;
 
 /**
  * Contains what the clusters of all epochs of a ledger share at one node: the media driver, the archive with their logs, and a directory.
@@ -30,6 +31,10 @@ final class ClusterSite implements AutoCloseable {
     /** A commit waits for the disks of a majority. */
     static final int SYNC_LEVEL = 1;
 
+    /** Sleep of a part that waits for the driver. If it yielded instead, a start would take the processor from the running cluster. */
+    private static final long ANSWER_SLEEP_NS = 500_000;
+
+    private static final String ARCHIVE = "archive";
     private static final int SEGMENT_LENGTH = 4 << 20;
     private static final int CATALOG_LENGTH = 64 << 10;
 
@@ -63,6 +68,11 @@ final class ClusterSite implements AutoCloseable {
         this.streams = streams;
     }
 
+    /** Returns whether it is certain that the archive does not exist. It can have been lost, or never have started. */
+    boolean lacksArchive() {
+        return Files.notExists(directory.resolve(ARCHIVE).resolve("archive.catalog"));
+    }
+
     /** Starts the archive, unless it runs. Only members need it. */
     synchronized void startArchive() {
         if (archive != null) {
@@ -70,7 +80,7 @@ final class ClusterSite implements AutoCloseable {
         }
         archive = Archive.launch(new Archive.Context()
                 .aeronDirectoryName(aeronDirectory())
-                .archiveDir(directory.resolve("archive").toFile())
+                .archiveDir(directory.resolve(ARCHIVE).toFile())
                 .markFileDir(marks("archive"))
                 .controlChannel(channel(node, PORT, "64k"))
                 .replicationChannel(channel(node, PORT, "64k"))
@@ -125,12 +135,20 @@ final class ClusterSite implements AutoCloseable {
 
     /** Connects a client for a part of a cluster, which drives it on its own thread and closes it. */
     Aeron connect() {
-        return Aeron.connect(driver.newClient()
+        return Aeron.connect(newClient().useConductorAgentInvoker(true).clientLock(NoOpLock.INSTANCE));
+    }
+
+    /** Does the same for a part that can be busy for a long time. Another thread keeps its connection to the driver. */
+    Aeron connectWithThread() {
+        return Aeron.connect(
+                newClient().threadFactory(Thread.ofPlatform().daemon().factory()));
+    }
+
+    private Aeron.Context newClient() {
+        return driver.newClient()
                 .errorHandler(errors)
                 .subscriberErrorHandler(RethrowingErrorHandler.INSTANCE)
-                .awaitingIdleStrategy(YieldingIdleStrategy.INSTANCE)
-                .useConductorAgentInvoker(true)
-                .clientLock(NoOpLock.INSTANCE));
+                .awaitingIdleStrategy(new SleepingIdleStrategy(ANSWER_SLEEP_NS));
     }
 
     /** Returns the client of this node, for the thread of the ledger. */

@@ -7,6 +7,7 @@ import io.venation.ledger.CommitReceipt;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.EpochHistory;
 import io.venation.ledger.LedgerNode;
+import io.venation.ledger.LedgerState;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
 import java.io.File;
@@ -295,6 +296,9 @@ final class EpochClusters implements Clusters {
                                 site.directory() + ": the log of the ledger is lost. This node keeps the ledger"
                                         + " again when the other members have begun a new log"));
             }
+            if (!hasLog && epoch.number() > node.get().history().latest().number()) { // report it when the epoch begins
+                thread.after(RETRY_MS, () -> started.remove(epoch));
+            }
             return hasLog;
         } catch (final IOException e) { // for example, the disk is full
             site.errors().onError(e);
@@ -303,7 +307,7 @@ final class EpochClusters implements Clusters {
         }
     }
 
-    /** Takes some tenths of a second, in which the thread of the ledger applies commands of the epoch before. */
+    /** Takes some tenths of a second. Meanwhile, the service of the epoch before applies commands. */
     private void launch(final Epoch epoch, final LedgerService service) {
         synchronized (running) {
             if (!needed.contains(epoch)) { // a later attempt has replaced it, and may run already
@@ -422,6 +426,15 @@ final class EpochClusters implements Clusters {
                         + " directories"));
     }
 
+    @Override
+    public void onDifference(final LedgerState one, final LedgerState other) {
+        site.errors()
+                .onError(new IOException("height=" + one.height()
+                        + ": the members have different states, so there are no"
+                        + " receipts. The roots of two of them are " + one.stateRoot() + " and " + other.stateRoot()
+                        + ". Start all members. If they run, check that the state machine is deterministic"));
+    }
+
     /** Returns the client of a cluster, or null if the addresses of its members are not known yet. */
     private ClusterClient client(final Epoch epoch) {
         if (!clients.containsKey(epoch) && areKnown(epoch)) {
@@ -431,7 +444,7 @@ final class EpochClusters implements Clusters {
                             () -> EpochMember.client(site.node(), site.streams(), epoch)
                                     .aeron(site.aeron()),
                             node.get()::reconnect,
-                            node.get()::onAnswer,
+                            answer -> node.get().onAnswer(epoch, answer),
                             this::onPlanned,
                             clock));
         }

@@ -18,6 +18,7 @@ import io.venation.store.StoreFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -39,6 +40,9 @@ final class EpochMember implements AutoCloseable {
     private static final String IPC = "aeron:ipc?term-length=64k";
     /** The longest message is an eighth of a term. */
     private static final String MESSAGE_TERM_LENGTH = "128k";
+
+    /** Small, because the driver pauses the running cluster while it allocates the three terms of a new log. */
+    private static final String LOG_TERM_LENGTH = "1m";
 
     private static final long HEARTBEAT_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long CANVASS_NS = TimeUnit.SECONDS.toNanos(5);
@@ -96,7 +100,7 @@ final class EpochMember implements AutoCloseable {
                 .logStreamId(streams.id(Stream.LOG, epoch))
                 .consensusStreamId(streams.id(Stream.CONSENSUS, epoch))
                 .ingressStreamId(streams.id(Stream.INGRESS, epoch))
-                .logChannel("aeron:udp?term-length=4m")
+                .logChannel("aeron:udp?term-length=" + LOG_TERM_LENGTH)
                 .ingressChannel("aeron:udp?term-length=" + MESSAGE_TERM_LENGTH)
                 .egressChannel("aeron:udp?term-length=" + MESSAGE_TERM_LENGTH) // a client must not choose it
                 .consensusChannel("aeron:udp?term-length=64k")
@@ -126,7 +130,7 @@ final class EpochMember implements AutoCloseable {
             container = ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
                     .clusterId(streams.clusterId(epoch))
                     .serviceName("ledger-" + streams.clusterId(epoch))
-                    .aeron(site.connect())
+                    .aeron(site.connectWithThread())
                     .ownsAeronClient(true)
                     .clusterDir(directory)
                     .markFileDir(marks)
@@ -138,6 +142,7 @@ final class EpochMember implements AutoCloseable {
                     .controlChannel(IPC)
                     .snapshotChannel(IPC + "|alias=snapshot")
                     .clusteredService(service)
+                    .threadFactory(NodeThread::newGuest)
                     .epochClock(clock)
                     .idleStrategySupplier(site::newIdleStrategy)
                     .terminationHook(onEnd)
@@ -233,6 +238,21 @@ final class EpochMember implements AutoCloseable {
     static void makeLog(final ClusterSite site, final Epoch epoch) throws IOException {
         Files.createDirectories(directory(site, epoch).toPath());
         StoreFiles.PLAIN.forceDirectory(site.directory());
+    }
+
+    /**
+     * Renames the directories of the logs if the archive with their entries is missing. The member then knows that it has lost its log. If
+     * the archive was only not mounted, an operator can rename them back. Call this method before the archive starts.
+     */
+    static void hideLogsWithoutArchive(final ClusterSite site) throws IOException {
+        for (final File log : site.lacksArchive() ? logs(site) : List.<File>of()) {
+            if (new File(log, "recording.log").exists()) { // otherwise its member has never run
+                final Path lost = site.directory().resolve("lost-" + log.getName());
+                IoUtil.delete(lost.toFile(), true);
+                Files.move(log.toPath(), lost);
+                StoreFiles.PLAIN.forceDirectory(site.directory());
+            }
+        }
     }
 
     /** Deletes the log in a {@link #directory}. Its member is closed. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
 
@@ -150,15 +151,16 @@ final class EpochPlan {
      * Replaces the members from now on, whenever this node leads the ledger and {@link MemberChoice} finds better ones. If the members do not
      * trust each other, each of them signs the changes that replace lost members, unless its user wants another change.
      */
-    void chooseMembers(final Function<Digest, String> zones, final Epoch.Trust trust) {
+    void chooseMembers(
+            final Function<Digest, String> zones, final Predicate<Digest> isRemoved, final Epoch.Trust trust) {
         if (trust == Epoch.Trust.NOBODY) {
             choice.trustNobody();
         }
         thread.after(RETRY_MS, () -> {
-            chooseMembers(zones, trust);
+            chooseMembers(zones, isRemoved, trust);
             final Epoch latest = latest();
             final long nowNs = clock.nanoTime();
-            choice.exclude(liars.get());
+            choice.exclude(other -> liars.get().contains(other) || isRemoved.test(other));
             if (wanted != null) {
                 return;
             }

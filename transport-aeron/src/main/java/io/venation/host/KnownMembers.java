@@ -70,6 +70,12 @@ final class KnownMembers {
         return node.allows(Permission.Kind.MEMBER, "");
     }
 
+    /** Returns whether a node has been removed from the network. */
+    boolean isRemoved(final Digest node) {
+        final Member member = members.get(node);
+        return member != null && member.state() == Member.State.REMOVED;
+    }
+
     /** Returns the address of a node, or null if it is unknown or removed. */
     String addressOf(final Digest node) {
         final Member member = members.get(node);

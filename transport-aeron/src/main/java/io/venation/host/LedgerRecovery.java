@@ -28,6 +28,10 @@ final class LedgerRecovery {
     private static final String WORKS =
             "the ledger works, because more than half of its members run. To replace members: venation ledger members NODE…";
 
+    private static final String SILENT =
+            "more than half of the members run, but the ledger does not answer. Wait a minute, and check their error output. If it"
+                    + " still does not answer, stop all members except this one, and repeat: venation ledger recover";
+
     private final VenationNode node;
     private final ClusterLedger ledger;
     private final Digest self;
@@ -74,15 +78,21 @@ final class LedgerRecovery {
         return new RecoveryPlan(last.height(), last.logTimeMs(), ids(next), ids(lost));
     }
 
-    /** Waits until it is certain that too few members run. A node that has just started knows nothing about the others. */
+    /**
+     * Waits until it is certain that the ledger does not work. A node that has just started knows nothing about the others. A single
+     * member that leads and does not answer has the wrong log, for example from a backup.
+     */
     private void requireLoss(final Epoch epoch) throws IOException {
-        final CompletableFuture<Outcome> test = ledger.submit(new UnsafeBuffer(new byte[0]), false);
+        final CompletableFuture<Outcome> test = ledger.submit(new UnsafeBuffer(new byte[0]), true);
         await(test::isDone, MemberChoice.SILENCE_NS);
         if (!test.isDone()) {
             await(() -> test.isDone() || !hasMajority(epoch), WAIT_NS);
         }
-        if (test.isDone() || hasMajority(epoch)) {
+        if (test.isDone()) {
             throw new IOException(WORKS + ledger.arguments());
+        }
+        if (hasMajority(epoch) && (epoch.members().size() > 1 || !self.equals(ledger.leader()))) {
+            throw new IOException(SILENT + ledger.arguments());
         }
     }
 

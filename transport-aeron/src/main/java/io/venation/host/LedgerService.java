@@ -19,16 +19,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Passes the log of a cluster to the ledger of the node. All epochs of a node share its store, so the thread of the ledger
- * applies the entries, and the thread of the service waits for it.
+ * Passes the log of a cluster to the ledger of the node. All epochs of a node share its store, so the thread of the service
+ * takes turns with that of the ledger.
  */
 final class LedgerService implements ClusteredService {
     private static final long LONGEST_TIMER_MS = 1_000;
@@ -63,7 +62,7 @@ final class LedgerService implements ClusteredService {
 
     private volatile boolean isLeader;
     private volatile long logLength;
-    /** Only the thread of the ledger uses this field and the next one. */
+    /** Only actions of {@link #thread} use this field and the next one. */
     private long appliedNs;
 
     private boolean isEnded;
@@ -129,8 +128,8 @@ final class LedgerService implements ClusteredService {
             }
             answers = apply(timeMs, buffer, offset, length, sender);
         }
-        for (final Answer answer : answers) {
-            send(session, answer.encode(output, 0));
+        for (int i = 0; isLeader && i < answers.size(); i++) {
+            send(session, answers.get(i).encode(output, 0));
         }
         planTimer(timeMs);
         announcePlan();
@@ -196,22 +195,20 @@ final class LedgerService implements ClusteredService {
         }
     }
 
-    /** Runs an action on the thread of the ledger, and waits for it. If the member is closed, the idle strategy throws. */
+    /** Runs an action between those of the ledger's thread. */
     private <T> T call(final Supplier<T> action) {
-        final CompletableFuture<T> result = thread.call(() -> {
-            final long startNs = System.nanoTime();
-            final T value = action.get();
-            neededTimerMs = node.tickMs(epoch);
-            planned = node.plannedAfter(epoch);
-            appliedNs += System.nanoTime() - startNs;
-            return value;
-        });
-        final Thread service = Thread.currentThread();
-        result.whenComplete((value, error) -> LockSupport.unpark(service));
-        while (!result.isDone()) {
-            cluster.idleStrategy().idle();
+        try {
+            return thread.callHere(() -> {
+                final long startNs = System.nanoTime();
+                final T value = action.get();
+                neededTimerMs = node.tickMs(epoch);
+                planned = node.plannedAfter(epoch);
+                appliedNs += System.nanoTime() - startNs;
+                return value;
+            });
+        } catch (final NodeThread.ClosedException e) { // after other exceptions, Aeron continues with the next entry
+            throw new AgentTerminationException(e);
         }
-        return result.join();
     }
 
     @Override

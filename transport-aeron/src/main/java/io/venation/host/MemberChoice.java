@@ -9,10 +9,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Chooses the members of the ledger. As soon as three nodes can keep it, three do; four if they do not trust each other. Another node
- * replaces a member that has lied, or has been gone for ten minutes. One thread, that of the ledger.
+ * replaces a member that has lied, was removed from the network, or has been gone for ten minutes. One thread, that of the ledger.
  */
 final class MemberChoice {
     private static final int MEMBER_COUNT = 3;
@@ -30,22 +31,22 @@ final class MemberChoice {
     private final Map<Digest, Long> presentNs = new HashMap<>();
 
     private int memberCount = MEMBER_COUNT;
-    /** Nodes that have lied. They are no candidates. */
-    private Set<Digest> liars = Set.of();
+    /** Nodes that have lied, or were removed. They are no candidates. */
+    private Predicate<Digest> excluded = node -> false;
 
     /** Chooses more members from now on, because they do not trust each other. */
     void trustNobody() {
         memberCount = STRANGER_COUNT;
     }
 
-    /** Replaces the set of nodes that have lied. */
-    void exclude(final Set<Digest> proven) {
-        liars = proven;
+    /** Selects the nodes that have lied, or were removed. */
+    void exclude(final Predicate<Digest> nodes) {
+        excluded = nodes;
     }
 
-    /** Returns whether another node can replace a member: it has lied, or has been gone for ten minutes. */
+    /** Returns whether another node can replace a member: it is excluded, or has been gone for ten minutes. */
     boolean isLost(final Digest member, final long nowNs) {
-        return liars.contains(member) || nowNs - presentNs.getOrDefault(member, nowNs) > GONE_NS;
+        return excluded.test(member) || nowNs - presentNs.getOrDefault(member, nowNs) > GONE_NS;
     }
 
     /** Notes that a node can keep the ledger. It reports this once a second. */
@@ -81,7 +82,7 @@ final class MemberChoice {
         next.removeIf(member -> isLost(member, nowNs));
         final List<Digest> others = new ArrayList<>(presentNs.keySet());
         others.removeAll(members);
-        others.removeAll(liars);
+        others.removeIf(excluded);
         while (next.size() < count && !others.isEmpty()) {
             final List<String> used = next.stream().map(zones).toList();
             final Digest best = others.stream()

@@ -6,12 +6,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.agrona.ErrorHandler;
 
 /**
  * Runs the protocols of a node, or its ledger, one action at a time. It sleeps until there is work. Any thread may call its
- * methods.
+ * methods, except {@link #callHere}. In other classes, "the thread of the ledger" includes a guest during that method.
  */
 final class NodeThread implements AutoCloseable {
     /** Is the result of a call that the thread no longer runs. */
@@ -29,22 +30,38 @@ final class NodeThread implements AutoCloseable {
     /** Results of the calls that have not begun. */
     private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
 
-    private volatile Thread thread;
+    /** Held during each action. It is fair, so that a guest with much work does not stop the other actions. */
+    private final ReentrantLock turn = new ReentrantLock(true);
+
+    /** Can use {@link #callHere}. {@link #interrupt} blocks until the current action ends, because it would close the files of the action. */
+    private static final class Guest extends Thread {
+        /** Held while this thread runs an action. */
+        private final Object action = new Object();
+
+        Guest(final Runnable work) {
+            super(work);
+        }
+
+        @Override
+        public void interrupt() {
+            synchronized (action) {
+                super.interrupt();
+            }
+        }
+    }
 
     /**
      * Starts the thread.
      *
      * @param name      of the thread.
-     * @param afterEach runs after each action.
+     * @param afterEach runs after each action, also after one that has failed.
      * @param errors    receives what an action throws.
      */
     NodeThread(final String name, final Runnable afterEach, final ErrorHandler errors) {
         this.afterEach = afterEach;
         this.errors = errors;
-        executor = new ScheduledThreadPoolExecutor(1, worker -> {
-            thread = Thread.ofPlatform().daemon().name(name).unstarted(worker);
-            return thread;
-        });
+        executor = new ScheduledThreadPoolExecutor(
+                1, Thread.ofPlatform().daemon().name(name).factory());
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
@@ -66,7 +83,7 @@ final class NodeThread implements AutoCloseable {
                 result.completeExceptionally(e);
             }
         };
-        if (Thread.currentThread() == thread) {
+        if (turn.isHeldByCurrentThread()) {
             passing.run();
         } else {
             waiting.add(result);
@@ -80,6 +97,42 @@ final class NodeThread implements AutoCloseable {
             }
         }
         return result;
+    }
+
+    /** Creates a thread that can use {@link #callHere}. */
+    static Thread newGuest(final Runnable work) {
+        return new Guest(work);
+    }
+
+    /**
+     * Runs an action on the calling thread, between two others. This saves two switches of threads. The caller must come from
+     * {@link #newGuest}.
+     *
+     * @throws ClosedException if the node is closed, or the calling thread is interrupted.
+     */
+    <T> T callHere(final Supplier<T> action) {
+        final Guest guest = (Guest) Thread.currentThread();
+        turn.lock();
+        try {
+            synchronized (guest.action) {
+                if (executor.isShutdown() || guest.isInterrupted()) {
+                    throw new ClosedException();
+                }
+                return action.get();
+            }
+        } finally {
+            endTurn();
+        }
+    }
+
+    private void endTurn() {
+        try {
+            afterEach.run();
+        } catch (final RuntimeException | Error e) {
+            errors.onError(e);
+        } finally {
+            turn.unlock();
+        }
     }
 
     private void failWaiting() {
@@ -98,11 +151,13 @@ final class NodeThread implements AutoCloseable {
     /** Runs an action after a time in ns. Does nothing if the node is closed. */
     void afterNs(final long delayNs, final Runnable action) {
         final Runnable guarded = () -> {
+            turn.lock();
             try {
                 action.run();
-                afterEach.run();
             } catch (final Throwable e) { // the executor would hide also an Error
                 errors.onError(e); // the other actions continue
+            } finally {
+                endTurn();
             }
         };
         try {
@@ -118,7 +173,7 @@ final class NodeThread implements AutoCloseable {
         failWaiting();
     }
 
-    /** Waits for the current action. No later one runs. */
+    /** Waits for the current action of this thread, but not for that of a guest. No later action runs. */
     @Override
     public void close() {
         end();

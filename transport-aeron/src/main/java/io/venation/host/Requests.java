@@ -624,11 +624,10 @@ final class Requests {
         final Runnable answer =
                 () -> send(output, (buffer, header) -> new RemovedEncoder().wrapAndApplyHeader(buffer, 0, header));
         if (!node.remove(removed, () -> Thread.startVirtualThread(answer))) {
-            final String reason = node.isProtected(removed)
-                    ? ": keeps a ledger whose members do not trust each other. Replace it there first: venation"
-                            + " ledger members NODE…"
-                    : ": is not another node of the network. List them: venation node status";
-            Thread.startVirtualThread(() -> fail(output, NodeId.of(removed) + reason));
+            final String problem = removed.equals(node.id().digest()) ? null : node.removalProblem(removed);
+            final String reason =
+                    problem == null ? "is not another node of the network. List them: venation node status" : problem;
+            Thread.startVirtualThread(() -> fail(output, NodeId.of(removed) + ": " + reason));
         }
     }
 

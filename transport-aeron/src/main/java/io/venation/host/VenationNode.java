@@ -1,9 +1,12 @@
 package io.venation.host;
 
+import io.venation.cam.SnapshotNames;
 import io.venation.cam.StoreLedger;
 import io.venation.host.NodeContext.Broadcast;
+import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerDefinition;
+import io.venation.ledger.LedgerState;
 import io.venation.ledger.StateMachine;
 import io.venation.node.Message;
 import io.venation.node.Payload;
@@ -213,7 +216,7 @@ public final class VenationNode implements AutoCloseable {
         if (applications != null) {
             ledger = ClusterLedger.launch(this, peers, directory, applications, () -> neighbours, errors);
             if (context.choosesLedgerMembers) {
-                ledger.chooseMembers(this::zoneOf, context.ledgerTrust);
+                ledger.chooseMembers(this::zoneOf, members::isRemoved, context.ledgerTrust);
             }
         }
         if (context.usesLedger) {
@@ -451,6 +454,26 @@ public final class VenationNode implements AutoCloseable {
         return ledger != null && ledger.isProtected(node);
     }
 
+    /** Returns why a user cannot remove a node from the network, or null if the main ledger does not need the node. */
+    String removalProblem(final Digest node) {
+        if (isProtected(node)) {
+            return "keeps a ledger whose members do not trust each other. Replace it there first: venation ledger members NODE…";
+        }
+        // A named ledger does not count. Otherwise a hostile node could create one, and nobody could remove the node.
+        return ledger != null && losesMajority(ledger.history().latest(), node)
+                ? "without this node, too few members of the ledger would remain. If most of them are lost, run venation ledger"
+                        + " recover. Otherwise replace the node first: venation ledger members NODE…"
+                : null;
+    }
+
+    private boolean losesMajority(final Epoch epoch, final Digest removed) {
+        final long remaining = epoch.members().stream()
+                .filter(member -> !member.equals(removed) && (member.equals(id) || isAlive(member)))
+                .count();
+        return epoch.members().contains(removed)
+                && 2 * remaining <= epoch.members().size();
+    }
+
     /** Returns the main ledger and the named ones. */
     private Stream<ClusterLedger> ledgers() {
         return Stream.concat(Stream.ofNullable(ledger), named == null ? Stream.empty() : named.all());
@@ -496,12 +519,12 @@ public final class VenationNode implements AutoCloseable {
      * Removes another node from the network. With a store, this also frees the names of its key, which can be that of a user without a node.
      *
      * @param onDurable runs when the overlay has the removal on disk; at once if the node is not a member.
-     * @return false if this node does not know the other one. The action then never runs.
+     * @return false if this node does not know the other one, or if there is a {@link #removalProblem}. The action then never runs.
      */
     boolean remove(final Digest node, final Runnable onDurable) {
         final boolean isMember =
                 overlay.members().stream().anyMatch(member -> member.node().equals(node));
-        if (node.equals(id) || !isMember && store == null || isProtected(node)) {
+        if (node.equals(id) || !isMember && store == null || removalProblem(node) != null) {
             return false;
         }
         if (isMember) {
@@ -668,6 +691,22 @@ public final class VenationNode implements AutoCloseable {
         requireStore().read(List.of(digest), (found, frame) -> result.complete(frame));
         return result.completeOnTimeout(null, StoreAccess.SILENCE_MS, TimeUnit.MILLISECONDS)
                 .join();
+    }
+
+    /**
+     * Finds a snapshot in the network's store. If the copy of the ledger at this node has the name, this needs no other node, and the result
+     * can be about a second old, or older if this node is cut off. Any thread.
+     *
+     * @param name of the snapshot.
+     * @return its digest, or null if there is none.
+     * @throws IOException if the copy lacks the name, and the ledger does not answer.
+     */
+    public Digest snapshot(final String name) throws IOException {
+        final NetworkStore network = requireStore();
+        final LedgerState local = ledger.localState();
+        final Digest known =
+                local == null ? null : SnapshotNames.snapshot(new CertifiedMap(local, ledger::frame)::get, name);
+        return known == null ? SnapshotNames.snapshot(network.ledger()::get, name) : known;
     }
 
     /** Returns whether this node stores frames for the network. */

@@ -12,6 +12,7 @@ import io.venation.host.NodeDirectory;
 import io.venation.host.VenationNode;
 import io.venation.ledger.OrderedMap;
 import io.venation.security.KeyDirectory;
+import io.venation.security.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,13 +109,34 @@ final class LedgerCommandTest {
                 "{\"key\":\"shape\",\"value\":\"round\"}\n", output(ledger("b", "scan", "s", "--latest", "--json")));
         assertFails("only a member of the ledger can change the members", ledger("b", "members", second));
         assertTrue(output(ledger("a", "members", second)).contains(second));
-        output(ledger("a", "delete", "colour"));
+        assertTrue(output(ledger("a", "delete", "colour", "--json")).startsWith("{\"ok\":true,\"height\":"));
         assertFails("does not contain this key", ledger("a", "get", "colour", "--latest"));
 
+        shouldUseAnotherNode(second);
         shouldChangeTheMapWithoutAMajority();
         launch("c", address(), false);
         assertFails("the node does not use the ledger. Start it with --ledger", ledger("c", "get", "colour"));
         assertEquals(2, ledger("a", "put", "k".repeat(256), "").exitCode());
+    }
+
+    private void shouldUseAnotherNode(final String address) throws IOException {
+        final NodeId user = new KeyDirectory(NodeDirectory.keysIn(path("a")), new char[0])
+                .key()
+                .id();
+        output(CommandRun.of(
+                "keys",
+                "trust",
+                user.name(),
+                user + "",
+                "--allow",
+                "operate",
+                "--keys",
+                NodeDirectory.keysIn(path("b")) + ""));
+        assertTrue(output(ledger("a", "put", "far", "away", "--at", address, "--json"))
+                .startsWith("{\"ok\":true,\"height\":"));
+        final String read = output(ledger("a", "get", "far", "--latest", "--at", address, "--json"));
+        assertEquals("away", JSON.std.mapFrom(read).get("value"));
+        output(ledger("a", "delete", "far", "--at", address));
     }
 
     private void shouldChangeTheMapWithoutAMajority() throws Exception {

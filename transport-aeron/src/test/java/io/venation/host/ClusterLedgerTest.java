@@ -3,6 +3,7 @@ package io.venation.host;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.Aeron;
@@ -25,6 +26,7 @@ import io.venation.ledger.StateMachine;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
+import io.venation.security.TrustedNode;
 import io.venation.store.RootedStore;
 import io.venation.transfer.Turns;
 import java.io.IOException;
@@ -122,6 +124,7 @@ final class ClusterLedgerTest {
     private Path folder;
 
     private Function<RootedStore, StateMachine> application = OrderedMap::new;
+    private boolean choosesMembers;
     private final List<VenationNode> nodes = new ArrayList<>();
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
 
@@ -133,12 +136,13 @@ final class ClusterLedgerTest {
 
     private VenationNode launch(final String name, final int port, final Invitation invitation) throws IOException {
         final Path directory = folder.resolve(name);
-        final VenationNode node = VenationNode.launch(new NodeContext(
+        final NodeContext context = new NodeContext(
                         new NodeDirectory(directory, new KeyDirectory(NodeDirectory.keysIn(directory), new char[0])))
                 .listen("127.0.0.1:" + port)
                 .invitation(invitation)
                 .ledger(application)
-                .onError(errors::add));
+                .onError(errors::add);
+        final VenationNode node = VenationNode.launch(choosesMembers ? context.chooseLedgerMembers() : context);
         nodes.add(node);
         return node;
     }
@@ -429,8 +433,9 @@ final class ClusterLedgerTest {
      * With an empty log, it could help to elect a leader that lacks the latest commands. So the others begin a new epoch, which
      * has an empty log.
      */
-    @Test
-    void shouldKeepOutAMemberThatHasLostItsLog() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"c/ledger", "c/ledger/archive"})
+    void shouldKeepOutAMemberThatHasLostItsLog(final String lost) throws Exception {
         final VenationNode first = launch("a", FreePort.find(PORT_COUNT), null);
         final Invitation invitation = first.invite(DAY_MS);
         launch("b", FreePort.find(PORT_COUNT), invitation);
@@ -439,9 +444,13 @@ final class ClusterLedgerTest {
         final List<NodeId> ids = nodes.stream().map(VenationNode::id).toList();
         first.ledger().replaceMembers(ids);
         awaitEpoch(third, 2);
+        final String log = "c/ledger/epoch-2-" + third.ledger().epoch().attempt();
+        while (!Files.exists(folder.resolve(log).resolve("recording.log"))) {
+            Thread.sleep(5);
+        }
         nodes.remove(third);
         third.close();
-        IoUtil.delete(folder.resolve("c/ledger").toFile(), false);
+        IoUtil.delete(folder.resolve(lost).toFile(), false);
         new NodeDirectory(folder.resolve("c"), null)
                 .joinedEpoch(new Epoch(3, 0, ids.stream().map(NodeId::digest).toList())); // an attempt that has failed
         final VenationNode again = launch("c", port, null);
@@ -454,6 +463,124 @@ final class ClusterLedgerTest {
         nodes.remove(first);
         first.close();
         put(again, "two", true); // two of three members
+    }
+
+    /**
+     * A planted bug: the test resets the marker that keeps such a member out. This member and one that was behind then elect a leader, which
+     * lacks an answered command.
+     */
+    @Test
+    void shouldLoseACommandIfAWipedMemberKeepsItsNumber() throws Exception {
+        final int[] ports = {FreePort.find(PORT_COUNT), FreePort.find(PORT_COUNT)};
+        final VenationNode first = launch("a", FreePort.find(PORT_COUNT), null);
+        final Invitation invitation = first.invite(DAY_MS);
+        final VenationNode behind = launch("b", ports[0], invitation);
+        final VenationNode wiped = launch("c", ports[1], invitation);
+        while (!remembers("b", wiped) || !remembers("c", behind)) {
+            Thread.sleep(5);
+        }
+        first.ledger().replaceMembers(nodes.stream().map(VenationNode::id).toList());
+        awaitEpoch(behind, 2);
+        wiped.close();
+        put(first, "before", true); // needs the signature of the second member, so it has begun the epoch
+        final VenationNode restarted = launch("c", ports[1], null);
+        behind.close();
+        put(first, "one", false);
+        nodes.clear();
+        first.close();
+        restarted.close();
+        IoUtil.delete(folder.resolve("c/ledger").toFile(), false);
+        new NodeDirectory(folder.resolve("c"), null)
+                .joinedEpoch(Epoch.ofFounder(first.id().digest()));
+
+        final VenationNode again = launch("b", ports[0], null);
+        launch("c", ports[1], null);
+        put(again, "one", false); // only if the map does not contain the key
+        nodes.forEach(VenationNode::close);
+        errors.clear();
+    }
+
+    /** Returns whether a node knows another one after a restart. */
+    private boolean remembers(final String name, final VenationNode other) throws IOException {
+        return hasOnDisk(name, VenationNode.OVERLAY, other.address().getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private boolean hasOnDisk(final String name, final String protocol, final byte... part) throws IOException {
+        final byte[] state = new NodeDirectory(folder.resolve(name), null).state(protocol);
+        return state != null
+                && new String(state, StandardCharsets.ISO_8859_1)
+                        .contains(new String(part, StandardCharsets.ISO_8859_1));
+    }
+
+    /** The backup is from an earlier epoch, so the member begins the log of the current one again. It never answers. */
+    @Test
+    void shouldRecoverASingleMemberFromABackup() throws Exception {
+        final int port = FreePort.find(PORT_COUNT);
+        final VenationNode member = launch("a", port, null);
+        final VenationNode other = launch("b", FreePort.find(PORT_COUNT), member.invite(DAY_MS));
+        member.ledger().replaceMembers(List.of(member.id()));
+        awaitEpoch(member, 2);
+        final LedgerState last = put(member, "one", true).receipt().state();
+        while (!last.equals(other.ledger().localState()) || !hasOnDisk("a", "epochs", last.toBytes())) {
+            Thread.sleep(5);
+        }
+        nodes.remove(member);
+        member.close();
+        IoUtil.delete(folder.resolve("a/ledger").toFile(), false);
+        new NodeDirectory(folder.resolve("a"), null)
+                .joinedEpoch(Epoch.ofFounder(member.id().digest()));
+
+        final VenationNode again = launch("a", port, null);
+        while (!last.equals(again.ledger().localState())) {
+            Thread.sleep(5);
+        }
+        assertEquals(
+                last.height(),
+                new LedgerRecovery(again, again.ledger())
+                        .run(List.of(again.id()))
+                        .height());
+        assertArrayEquals(
+                CONDITION_FAILED,
+                submit(other, "one", false).get(60, TimeUnit.SECONDS).result());
+        errors.removeIf(error -> error.getMessage().contains("recovered without the last commands"));
+    }
+
+    /** A removal is final, and only a member can recover the ledger. */
+    @Test
+    void shouldKeepAMajorityIfMembersAreRemoved() throws Exception {
+        choosesMembers = true;
+        final VenationNode first = launch("a", FreePort.find(PORT_COUNT), null);
+        final Invitation invitation = first.invite(DAY_MS);
+        final VenationNode second = launch("b", FreePort.find(PORT_COUNT), invitation);
+        put(second, "one", false);
+        assertRefused(second, first);
+
+        final VenationNode third = launch("c", FreePort.find(PORT_COUNT), invitation);
+        awaitEpoch(first, 2);
+        nodes.remove(third);
+        third.close();
+        remove(first, third);
+        assertRefused(first, second);
+
+        final VenationNode fourth = launch("d", FreePort.find(PORT_COUNT), invitation);
+        awaitEpoch(first, 3); // at once, and not after ten minutes
+        assertTrue(first.ledger().epoch().members().contains(fourth.id().digest()));
+    }
+
+    private void remove(final VenationNode node, final VenationNode removed) throws IOException {
+        final Path directory = folder.resolve(node == nodes.getFirst() ? "a" : "b");
+        final KeyDirectory keys = new KeyDirectory(NodeDirectory.keysIn(directory), new char[0]);
+        final TrustedNode self = TrustedNode.unnamed(keys.key().id(), List.of(), "");
+        keys.trustMembers(() -> List.of(self));
+        try (NodeClient operator = NodeClient.connect(node.address(), self.name(), keys)) {
+            operator.remove(removed.id());
+        }
+    }
+
+    private void assertRefused(final VenationNode node, final VenationNode removed) {
+        final String message =
+                assertThrows(IOException.class, () -> remove(node, removed)).getMessage();
+        assertTrue(message.contains("too few members of the ledger would remain"), message);
     }
 
     /** The only member has lost its disk, but another node has copied the state. */

@@ -33,6 +33,51 @@ final class NodeThreadTest {
     }
 
     @Test
+    void shouldLetAGuestTakeTurns() throws Exception {
+        final int[] count = {0};
+        final Thread guest = NodeThread.newGuest(() -> {
+            for (int i = 0; i < 2_000; i++) {
+                thread.callHere(() -> thread.call(() -> count[0]++).join());
+            }
+        });
+        try (thread) {
+            guest.start();
+            for (int i = 0; i < 2_000; i++) {
+                thread.run(() -> count[0]++);
+            }
+            guest.join();
+            assertEquals(4_000, thread.call(() -> count[0]).join());
+        }
+    }
+
+    /** An interrupt would close the files of the store. */
+    @Test
+    void shouldInterruptAGuestOnlyBetweenItsActions() throws Exception {
+        final CompletableFuture<Boolean> isInterruptedInside = new CompletableFuture<>();
+        final CompletableFuture<Throwable> later = new CompletableFuture<>();
+        final Thread guest = NodeThread.newGuest(() -> {
+            final Thread self = Thread.currentThread();
+            final Thread closer = new Thread(self::interrupt);
+            isInterruptedInside.complete(thread.callHere(() -> {
+                closer.start();
+                while (closer.isAlive() && closer.getState() != Thread.State.BLOCKED) {
+                    Thread.onSpinWait();
+                }
+                return self.isInterrupted();
+            }));
+            while (!self.isInterrupted()) {
+                Thread.onSpinWait();
+            }
+            later.complete(assertThrows(NodeThread.ClosedException.class, () -> thread.callHere(() -> 1)));
+        });
+        try (thread) {
+            guest.start();
+            assertEquals(false, isInterruptedInside.join());
+            later.get(20, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
     void shouldNotWaitForAClosedNode() {
         thread.close();
         assertThrows(CompletionException.class, thread.call(() -> 1)::join);
