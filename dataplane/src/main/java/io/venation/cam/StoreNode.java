@@ -120,14 +120,17 @@ public class StoreNode implements Protocol {
     }
 
     private void work() {
-        if (state != null) {
-            if (workCount++ % COMPARE_INTERVAL == 0) {
-                holder.freeOthers();
-                repair.compare();
+        try {
+            if (state != null) {
+                if (workCount++ % COMPARE_INTERVAL == 0) {
+                    holder.freeOthers();
+                    repair.compare();
+                }
+                sweeps.work();
             }
-            sweeps.work();
+        } finally { // also after a failure, for example a full disk
+            host.after(WORK_MS, this::work);
         }
-        host.after(WORK_MS, this::work);
     }
 
     @Override

@@ -80,7 +80,7 @@ final class Gateway {
             if (root == null) {
                 throw new ShortAnswer(NOT_FOUND, label + ": nothing is published under this name");
             }
-            return new Site(label, root, "", false, store);
+            return new Site(label, readers.get().object(root).root(), "", false, store);
         });
     }
 

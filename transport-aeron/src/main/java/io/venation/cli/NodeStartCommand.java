@@ -2,18 +2,15 @@ package io.venation.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.venation.hashing.DigestAlgorithm;
-import io.venation.host.DistributedCAM;
 import io.venation.host.Invitation;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeContext.Broadcast;
 import io.venation.host.NodeMetrics;
 import io.venation.host.VenationNode;
 import io.venation.ledger.Epoch;
-import io.venation.snapshot.Snapshot;
-import io.venation.snapshot.Snapshots;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -216,13 +213,10 @@ final class NodeStartCommand implements Callable<Integer> {
     private static Gateway gateway(final VenationNode node) {
         return new Gateway(
                 name -> {
-                    try (DistributedCAM cam = node.cam()) {
-                        return new Snapshots(cam, KernelName.select("auto"), DigestAlgorithm.BLAKE3)
-                                .list().stream()
-                                        .filter(snapshot -> snapshot.name().equals(name))
-                                        .map(Snapshot::root)
-                                        .findFirst()
-                                        .orElse(null);
+                    try {
+                        return node.snapshot(name);
+                    } catch (final IOException e) {
+                        throw new UncheckedIOException(e.getMessage(), e);
                     }
                 },
                 node::frame,

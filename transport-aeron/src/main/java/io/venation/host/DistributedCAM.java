@@ -152,8 +152,9 @@ public final class DistributedCAM implements RootedStore {
     /**
      * {@inheritDoc}
      *
-     * <p>This ends the upload. If there was none, and the frame is no root yet, the method first offers all frames that are reachable from
-     * it, because a sweep could be about to free them.
+     * <p>This ends the upload. If the upload has not offered all frames below a new root, the method first reads and offers them, because a
+     * sweep could be about to free them. So the pin of a changed tree reads the whole tree. After 2²² frames, an upload no
+     * longer notices frames that it has not offered. Call {@link #offer} then.
      */
     @Override
     public boolean pin(final long root) {
@@ -175,7 +176,7 @@ public final class DistributedCAM implements RootedStore {
         if (!upload.isOpen() && name == null && StoreLedger.isRoot(ledger(), pinned)) {
             return true;
         }
-        final boolean isOffered = (upload.isWhole() || offer(pinned)) && offerOne(root);
+        final boolean isOffered = (upload.isWhole(pinned) || offer(pinned)) && offerOne(root);
         if (isOffered) {
             upload.end(secret -> name == null
                     ? submit(StoreCommand.close(secret, pinned)) != StoreLedger.REFUSED
@@ -227,7 +228,9 @@ public final class DistributedCAM implements RootedStore {
 
                             @Override
                             public void onChunk(final long address, final int length) {
-                                isWhole[0] &= offerOne(address);
+                                isWhole[0] = isWhole[0]
+                                        && offerOne(address); // stops at the first missing frame, because each takes
+                                // seconds
                             }
 
                             @Override

@@ -218,7 +218,7 @@ final class FrameUploads {
                 ? new IOException(
                         failed.silent().isEmpty()
                                 ? "the node does not know yet which nodes store frames. Try again"
-                                : "too few nodes have stored the frames. Check that these nodes run with --store: "
+                                : "too few nodes have stored the frames. Check that these nodes run with --store, and have free disk space: "
                                         + failed.silent().stream()
                                                 .map(silent -> NodeId.of(silent).toString())
                                                 .collect(Collectors.joining(", ")))

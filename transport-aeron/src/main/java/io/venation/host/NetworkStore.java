@@ -13,8 +13,8 @@ import io.venation.ledger.LedgerState;
 import io.venation.node.Message;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
+import io.venation.store.MappedFrameStore;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -32,6 +32,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.SystemEpochClock;
@@ -195,11 +197,11 @@ final class NetworkStore implements FrameHost, StoreAccess {
      */
     private void requireFrames(final State state) throws IOException {
         if (state != null
-                && !Files.exists(directory)
+                && MappedFrameStore.suite(directory).isEmpty()
                 && state.map().shards().stream()
                         .anyMatch(shard -> shard.holders().contains(self))) {
             throw new IOException(
-                    "does not exist, but the network relies on the frames there. Start a new node in another"
+                    "contains no store, but the network relies on the frames there. Start a new node in another"
                             + " directory with a line from `venation node invite`. The other nodes copy the frames to it");
         }
     }
@@ -457,9 +459,7 @@ final class NetworkStore implements FrameHost, StoreAccess {
         final List<Digest> holders = new ArrayList<>(node.holders(frame));
         holders.remove(self);
         Collections.shuffle(holders, host.random());
-        if (holders.size() > 1 && transfers.load(holders.get(0)) > transfers.load(holders.get(1))) {
-            Collections.swap(holders, 0, 1);
-        }
+        order(holders, owner::isAlive, transfers::load);
         final boolean isOnlyHolder =
                 holders.isEmpty() && read != null && read.height() >= startHeight && node.hasPersisted();
         readFrom(holders, frame, bytes -> {
@@ -469,6 +469,16 @@ final class NetworkStore implements FrameHost, StoreAccess {
                 then.accept(bytes);
             }
         });
+    }
+
+    /** Puts the less busy one of the first two live holders first. Dead ones come last: they have no load, and cost some seconds. */
+    static void order(final List<Digest> holders, final Predicate<Digest> isAlive, final ToLongFunction<Digest> load) {
+        final List<Digest> dead = holders.stream().filter(isAlive.negate()).toList();
+        holders.removeAll(dead);
+        if (holders.size() > 1 && load.applyAsLong(holders.get(0)) > load.applyAsLong(holders.get(1))) {
+            Collections.swap(holders, 0, 1);
+        }
+        holders.addAll(dead);
     }
 
     private void readFrom(final List<Digest> holders, final Digest frame, final Consumer<byte[]> then) {

@@ -4,6 +4,7 @@ import io.venation.cam.StoreCommand;
 import io.venation.cam.StoreLedger;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
+import io.venation.graph.NodeKinds;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import java.io.IOException;
@@ -57,6 +58,9 @@ final class OwnUpload {
     /** Frames of the current upload, except those that this object has forgotten. */
     private final Set<Digest> offered = new HashSet<>();
 
+    /** Frames to which those of the upload refer, and which it has not offered. A changed tree shares them with the old one. */
+    private final Set<Digest> lacking = new HashSet<>();
+
     private boolean hasForgotten;
     private boolean isAfterFailure;
     /** Null if there is none. */
@@ -97,11 +101,11 @@ final class OwnUpload {
     }
 
     /**
-     * Returns whether this upload has offered all frames of the objects that were written since the last root. After a failure, the
-     * frames of an earlier upload can be missing.
+     * Returns whether this upload has offered a root, and all frames below it. After a failure, the frames of an earlier upload can be
+     * missing. If the upload has forgotten frames, it cannot check the later references.
      */
-    boolean isWhole() {
-        return current != null && !isAfterFailure;
+    boolean isWhole(final Digest root) {
+        return current != null && !isAfterFailure && lacking.isEmpty() && (hasForgotten || offered.contains(root));
     }
 
     private void abort() {
@@ -119,6 +123,7 @@ final class OwnUpload {
     private void forget() {
         current = null;
         offered.clear();
+        lacking.clear();
         hasForgotten = false;
     }
 
@@ -136,6 +141,8 @@ final class OwnUpload {
                 final byte[] bytes = new byte[LatticeFrame.LENGTH];
                 OffHeap.get(frames + i * stride, bytes, 0, bytes.length);
                 added.put(digest, bytes);
+                lacking.remove(digest);
+                addReferences(frames + i * stride);
             }
         }
         if (fresh != 0) {
@@ -149,6 +156,17 @@ final class OwnUpload {
             }
         }
         return fresh;
+    }
+
+    private void addReferences(final long frame) {
+        if (!hasForgotten && NodeKinds.hasReferences(frame)) {
+            NodeKinds.references(frame, (target, kind, level, length) -> {
+                final Digest below = Digest.read(target);
+                if (!offered.contains(below)) {
+                    lacking.add(below);
+                }
+            });
+        }
     }
 
     private void open() {

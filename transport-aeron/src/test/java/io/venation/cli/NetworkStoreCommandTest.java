@@ -10,6 +10,7 @@ import io.venation.security.KeyDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -93,6 +94,8 @@ final class NetworkStoreCommandTest {
             succeed("snapshot", "create", "site", "--root", root);
             assertFails("site", run("node", "snapshot", "create", "site", path("source")));
             assertTrue(succeed("snapshot", "list").contains("site"));
+            assertTrue(page("site", "/inner/a.txt").endsWith("\r\n\r\ntext"));
+            assertTrue(page("other", "/").startsWith("HTTP/1.1 404"));
             final long before = kept();
             succeed("store", "rm", root);
             assertEquals(before, kept(), "the snapshot needs all frames");
@@ -175,6 +178,17 @@ final class NetworkStoreCommandTest {
         final CommandRun put = run("user", "store", "put", path("source"));
         assertEquals(0, put.exitCode(), put::toString);
         assertFails("does not allow", run("user", "store", "sweep"));
+    }
+
+    /** Returns the answer of the node to a browser. */
+    private String page(final String site, final String path) throws IOException {
+        try (Socket socket = new Socket("127.0.0.1", port + PORT_COUNT)) {
+            socket.setSoTimeout(60_000); // JUnit cannot interrupt a read
+            final String request = "GET " + path + " HTTP/1.1\r\nHost: " + site + ".localhost:" + socket.getPort()
+                    + "\r\nConnection: close\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+        }
     }
 
     /** The node and the user can both write, but have different keys. */

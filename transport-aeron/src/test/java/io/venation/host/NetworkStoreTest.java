@@ -10,6 +10,7 @@ import io.venation.aeron.FreePort;
 import io.venation.cam.Shard;
 import io.venation.cam.ShardMap;
 import io.venation.cam.ShardStatus;
+import io.venation.cam.StoreCommand;
 import io.venation.cam.StoreLedger;
 import io.venation.frame.LatticeFrame;
 import io.venation.hashing.DigestAlgorithm;
@@ -23,12 +24,16 @@ import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
 import io.venation.security.TrustedNode;
 import io.venation.store.MemoryFrameStore;
+import io.venation.tree.TreeBatch;
+import io.venation.tree.TreeSalt;
+import io.venation.tree.TreeWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.foreign.Arena;
 import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -203,9 +208,15 @@ final class NetworkStoreTest {
         assertEquals(new NetworkCheck.Result(frameCount, 1, Map.of(), Set.of()), verify(first));
         restarted.close();
         IoUtil.delete(frames.toFile(), false);
+        assertRefusedStart(frames);
+        Files.createDirectories(frames); // a disk that is not mounted
+        assertRefusedStart(frames);
+    }
+
+    private void assertRefusedStart(final Path frames) {
         final String problem =
                 assertThrows(IOException.class, () -> launch(2, null)).getMessage();
-        assertTrue(problem.startsWith(frames + ": does not exist, but the network relies on"), problem);
+        assertTrue(problem.startsWith(frames + ": contains no store, but the network relies on"), problem);
     }
 
     /** Verifies all copies. Each frame has an undamaged one. */
@@ -275,24 +286,36 @@ final class NetworkStoreTest {
         put(other, contents);
         contents[0]--;
         assertArrayEquals(contents, read(other, root));
-        forgetLosses(other);
+        forgetLosses(other, new RemoteStore(first.address(), null, keys(first)));
     }
 
     /** The ledger reports the losses until a sweep has found all frames. It must also look for those without references. */
-    private static void forgetLosses(final VenationNode node) throws Exception {
-        try (DistributedCAM cam = node.cam();
+    private static void forgetLosses(final VenationNode node, final StoreAccess access) throws Exception {
+        final Digest lost;
+        try (access;
+                DistributedCAM cam = node.cam();
                 MemoryFrameStore whole = new MemoryFrameStore(Kernels.select(), DigestAlgorithm.BLAKE3);
                 Arena arena = Arena.ofConfined()) {
             final ObjectWriter writer = new ObjectWriter(whole);
             writer.write("a lost file".repeat(10_000).getBytes(StandardCharsets.UTF_8), 0, 100_000);
             final long root = arena.allocate(32, 8).address();
-            writer.finish().write(root);
+            lost = writer.finish();
+            lost.write(root);
             cam.put(
                     whole.get(root),
                     LatticeFrame.LENGTH,
                     1,
                     arena.allocate(32, 8).address());
-            assertTrue(cam.pin(root));
+            assertFalse(cam.pin(root), "the frames below it are missing");
+            final Digest secret = new Digest(1, 2, 3, 4);
+            access.submit(StoreCommand.open(secret));
+            cam.force();
+            access.submit(StoreCommand.close(secret, lost));
+        }
+        try (DistributedCAM cam = node.cam(); // an open upload would keep the losses
+                Arena arena = Arena.ofConfined()) {
+            final long root = arena.allocate(32, 8).address();
+            lost.write(root);
             final String problem = assertThrows(IOException.class, cam::sweep).getMessage();
             assertTrue(problem.startsWith("nothing was freed, because no node has frame "), problem);
             assertEquals(
@@ -344,6 +367,40 @@ final class NetworkStoreTest {
         final KeyDirectory keys = new KeyDirectory(NodeDirectory.keysIn(folder.resolve("1")), new char[0]);
         keys.trustMembers(() -> List.of(TrustedNode.unnamed(first.id(), List.of(), "")));
         return keys;
+    }
+
+    /** A changed tree shares most frames with the old one, which a sweep can free before the pin. So the upload must offer them too. */
+    @Test
+    void shouldOfferAllFramesOfAChangedTree() throws Exception {
+        final VenationNode node = launch(1, null);
+        try (DistributedCAM cam = node.cam()) {
+            final TreeWriter writer = new TreeWriter(cam, TreeSalt.OPEN);
+            final TreeBatch batch = new TreeBatch();
+            for (int i = 0; i < 1_000; i++) {
+                batch.put(("key " + i).getBytes(StandardCharsets.UTF_8), new byte[500]);
+            }
+            final Digest first = writer.apply(writer.empty(), batch);
+            final long written = cam.frameCount();
+            assertTrue(pin(cam, first));
+            assertEquals(written, cam.frameCount());
+
+            batch.clear();
+            batch.put(new byte[1], new byte[1]);
+            final Digest second = writer.apply(first, batch);
+            assertTrue(cam.frameCount() - written < written / 2);
+            assertTrue(pin(cam, second));
+            assertTrue(cam.frameCount() - written > written / 2);
+        }
+    }
+
+    @Test
+    void shouldReadFromADeadHolderLast() {
+        final Digest dead = new Digest(0, 0, 0, 0);
+        final Digest busy = new Digest(9, 0, 0, 0);
+        final Digest quiet = new Digest(5, 0, 0, 0);
+        final List<Digest> holders = new ArrayList<>(List.of(dead, busy, quiet));
+        NetworkStore.order(holders, holder -> !holder.equals(dead), Digest::word0);
+        assertEquals(List.of(quiet, busy, dead), holders);
     }
 
     /** Requests with a wrong number once occupied all places for puts. */
