@@ -29,8 +29,8 @@ import org.agrona.concurrent.IdleStrategy;
 
 /**
  * Uses a plain Aeron Cluster with a service that returns each command, for comparison. Each command is a message of its own, while a
- * client of Venation puts many into one. Term lengths, the MTU, idle strategies and fsyncs are those of Venation's clusters.
- * Timeouts are Aeron's defaults, and nothing is encrypted.
+ * client of Venation puts many into one. Term lengths, the MTU and fsyncs are those of Venation's clusters. Idle threads sleep for
+ * up to 0.1 ms. Timeouts are Aeron's defaults, and nothing is encrypted.
  */
 final class AeronClusterLedger implements MeasuredLedger {
     private static final int MEMBER_COUNT = 3;
@@ -181,7 +181,7 @@ final class AeronClusterLedger implements MeasuredLedger {
                         .clusterDir(folder.resolve("cluster").toFile())
                         .archiveContext(client.clone())
                         .replicationChannel("aeron:udp?endpoint=" + host(id) + ":0")
-                        .logChannel("aeron:udp?term-length=4m")
+                        .logChannel("aeron:udp?term-length=1m")
                         .ingressChannel(UDP)
                         .egressChannel(UDP)
                         .fileSyncLevel(1)

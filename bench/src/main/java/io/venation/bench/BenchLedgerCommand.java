@@ -39,8 +39,8 @@ import picocli.CommandLine.Spec;
                     + " command on disk before its answer. Only Venation encrypts all traffic, and puts several commands into one"
                     + " message. Each round starts all ledgers anew, one after the other.",
             "",
-            "With --entries, the command then fills a map, changes the members ten times while a client writes, replaces a"
-                    + " member with an empty node, and kills the leader.",
+            "With --entries, the command then fills a map. While a client writes, it hands the ledger over to the same members,"
+                    + " and then replaces a member with an empty node. At the end, it kills the leader.",
             "",
             "With --trust nobody, the client is one of the four members. A quorum has each command on disk before its answer."
         })
@@ -49,7 +49,7 @@ public final class BenchLedgerCommand implements VenationCommand {
     static final int WINDOW = 4_000;
 
     private static final int KEY_LENGTH = 16;
-    private static final int HAND_OVER_COUNT = 10;
+    private static final long PAUSE_MS = 1_500;
     private static final int CHECK_COUNT = 200;
     private static final int TREE_BATCH = 1_000;
     private static final String VENATION = "venation";
@@ -89,6 +89,14 @@ public final class BenchLedgerCommand implements VenationCommand {
             defaultValue = "0",
             description = "Also measure a map with N entries (default ${DEFAULT-VALUE}: no map).")
     private int entryCount;
+
+    @Option(
+            names = "--hand-overs",
+            paramLabel = "N",
+            defaultValue = "10",
+            description =
+                    "With --entries, hand-overs of each kind; the result is the median (default ${DEFAULT-VALUE}).")
+    private int handOverCount;
 
     @Option(
             names = "--trust",
@@ -136,10 +144,10 @@ public final class BenchLedgerCommand implements VenationCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (seconds < 1 || rounds < 1 || pauseSeconds < 1 || warmUpSeconds < 0 || entryCount < 0) {
+        if (seconds < 1 || rounds < 1 || pauseSeconds < 1 || handOverCount < 1 || warmUpSeconds < 0 || entryCount < 0) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--seconds, --rounds and --pause must be at least 1, --warm-up and --entries at least 0");
+                    "--seconds, --rounds, --hand-overs and --pause must be at least 1, --warm-up and --entries at least 0");
         }
         console = Console.of(spec);
         line(Machine.describe());
@@ -180,11 +188,11 @@ public final class BenchLedgerCommand implements VenationCommand {
                 final Path path =
                         Files.createDirectory(folder.resolve(each.getKey().replace(':', '-') + "-" + round));
                 try (MeasuredLedger ledger = each.getValue().run(path, port)) {
-                    warmUp(ledger);
+                    warmUp(ledger, 0.25);
                     measure(ledger, each.getKey(), round);
                     if (ledger instanceof final VenationLedger own) {
                         own.withReceipts(true);
-                        warmUp(ledger);
+                        warmUp(ledger, 0.9); // a full window rarely runs the code that signs
                         measure(own, each.getKey() + ", receipts", round);
                         if (trust == Epoch.Trust.NOBODY && own.trust() == trust && round == rounds - 1) {
                             measureFaults(own);
@@ -205,11 +213,12 @@ public final class BenchLedgerCommand implements VenationCommand {
         line("round %d: %-20s %,12.0f commands/s", round + 1, variant, figure.perSecond[round]);
     }
 
-    /** Uses a ledger as the measurements do, so that the JVMs compile the same methods. */
-    private void warmUp(final MeasuredLedger ledger) {
+    /** Uses a ledger as the measurements do, so that the JVMs compile the same methods. {@code aloneShare}, 0..1, is the part of the time
+     * with one command at a time. */
+    private void warmUp(final MeasuredLedger ledger, final double aloneShare) {
         if (warmUpSeconds > 0) {
-            load.run(ledger, WINDOW, warmUpSeconds * 0.75, null);
-            load.run(ledger, 1, warmUpSeconds * 0.25, null);
+            load.run(ledger, WINDOW, warmUpSeconds * (1 - aloneShare), null);
+            load.run(ledger, 1, warmUpSeconds * aloneShare, null);
         }
     }
 
@@ -263,6 +272,17 @@ public final class BenchLedgerCommand implements VenationCommand {
         row(variant).put(unit, value);
     }
 
+    /** Adds a row with the median of some values, and their range. */
+    private void row(final String variant, final String unit, final double... values) {
+        Arrays.sort(values);
+        final double median = values[values.length / 2];
+        final double most = values[values.length - 1];
+        line("%-44s %.1f %s (median of %d; %.1f..%.1f)", variant, median, unit, values.length, values[0], most);
+        final Map<String, Object> row = row(variant);
+        row.put("median_" + unit, median);
+        row.put("max_" + unit, most);
+    }
+
     private void measureMap(final VenationLedger ledger) throws IOException, InterruptedException {
         line("map with %,d entries", entryCount);
         fill(ledger);
@@ -273,30 +293,15 @@ public final class BenchLedgerCommand implements VenationCommand {
                 "per_s",
                 perSecond,
                 String.format(Locale.ROOT, "%,.0f/s, %.2f x bench tree", perSecond, perSecond / treePerSecond));
+        load.run(
+                ledger,
+                () -> put(random.nextInt(entryCount)),
+                1,
+                warmUpSeconds / 2.0,
+                null); // as in the next measurements
         measureIdle(ledger);
         measureReceipt(ledger);
-        final double[] longestMs = new double[HAND_OVER_COUNT];
-        for (int i = 0; i < HAND_OVER_COUNT; i++) {
-            longestMs[i] = handOver(ledger, List.of(0, 1, 2))[0];
-        }
-        Arrays.sort(longestMs);
-        row(
-                "hand-over to the same members, longest write",
-                "median_ms",
-                longestMs[HAND_OVER_COUNT / 2],
-                String.format(
-                        Locale.ROOT,
-                        "%.0f ms (median of %d; at most %.0f ms)",
-                        longestMs[HAND_OVER_COUNT / 2],
-                        HAND_OVER_COUNT,
-                        longestMs[HAND_OVER_COUNT - 1]));
-        final int empty = ledger.startAnother();
-        final double[] replaced = handOver(ledger, List.of(0, 1, empty));
-        row(
-                "an empty node replaces a member",
-                "ready_s",
-                replaced[1] / 1e3,
-                String.format(Locale.ROOT, "%.1f s, longest write %.0f ms", replaced[1] / 1e3, replaced[0]));
+        measureHandOvers(ledger);
         ledger.processes().kill(ledger.leader());
         final double killedMs = write(ledger);
         row(
@@ -304,6 +309,25 @@ public final class BenchLedgerCommand implements VenationCommand {
                 "s",
                 killedMs / 1e3,
                 String.format(Locale.ROOT, "%.1f s", killedMs / 1e3));
+    }
+
+    private void measureHandOvers(final VenationLedger ledger) throws IOException, InterruptedException {
+        final double[] longestMs = new double[handOverCount];
+        for (int i = 0; i < handOverCount; i++) {
+            longestMs[i] = handOver(ledger, List.of(0, 1, 2))[0];
+        }
+        row("hand-over to the same members, longest write", "ms", longestMs);
+
+        final double[] readyS = new double[handOverCount];
+        for (int i = 0; i < handOverCount; i++) {
+            final int empty = ledger.startAnother();
+            final double[] replaced = handOver(ledger, List.of(0, 1, empty));
+            ledger.processes().kill(empty - 1);
+            longestMs[i] = replaced[0];
+            readyS[i] = replaced[1] / 1e3;
+        }
+        row("an empty node replaces a member", "s", readyS);
+        row("its hand-over, longest write", "ms", longestMs);
     }
 
     private void fill(final VenationLedger ledger) {
@@ -341,13 +365,19 @@ public final class BenchLedgerCommand implements VenationCommand {
     }
 
     private void measureIdle(final VenationLedger ledger) throws InterruptedException {
+        Thread.sleep(
+                TimeUnit.SECONDS.toMillis(warmUpSeconds) / 2); // the members free the states of the load after 10 s
         final long beforeNs = ledger.processes().processorNs(1);
         final long startNs = System.nanoTime();
         Thread.sleep(TimeUnit.SECONDS.toMillis(seconds));
         final double share = 100.0 * (ledger.processes().processorNs(1) - beforeNs) / (System.nanoTime() - startNs);
         row("idle member", "percent_of_a_core", share, String.format(Locale.ROOT, "%.0f %% of a core", share));
-        final double aloneMs = write(ledger);
-        row("write after the pause", "ms", aloneMs, String.format(Locale.ROOT, "%.1f ms", aloneMs));
+        final double[] aloneMs = new double[seconds];
+        for (int i = 0; i < seconds; i++) {
+            aloneMs[i] = write(ledger);
+            Thread.sleep(PAUSE_MS);
+        }
+        row("write after a pause", "ms", aloneMs);
     }
 
     private void measureReceipt(final VenationLedger ledger) throws IOException {

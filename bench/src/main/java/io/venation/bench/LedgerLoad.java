@@ -79,10 +79,9 @@ final class LedgerLoad {
                 requireAnswer(answeredNs);
             }
             int work = (int) (answeredCount - last);
-            while (submittedCount - answeredCount < window
-                    && System.nanoTime() - endNs < 0
-                    && ledger.submit(command, length)) {
-                submittedNs = System.nanoTime();
+            final long nowNs = System.nanoTime();
+            while (submittedCount - answeredCount < window && nowNs - endNs < 0 && ledger.submit(command, length)) {
+                submittedNs = nowNs;
                 submittedCount++;
                 work++;
                 length = commands.next();

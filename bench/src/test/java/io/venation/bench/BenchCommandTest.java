@@ -99,7 +99,7 @@ final class BenchCommandTest {
         "nodes --messages 5 --warm-up 0 --rounds 1 --idle 1, 6",
         "work --rounds 1 --millis 10, 2",
         "tree --rounds 1 --entries 20000, 10",
-        "ledger --seconds 1 --warm-up 0 --rounds 1, 4",
+        "ledger --seconds 1 --warm-up 0 --rounds 1 --entries 100 --hand-overs 1, 13",
         "ledger --seconds 1 --warm-up 0 --rounds 1 --trust nobody --pause 1, 7",
         "transactions --seconds 0.1 --warm-up 0 --rounds 1, 12",
         "ipc --rounds 1 --millis 50 --workers 1, 5",
