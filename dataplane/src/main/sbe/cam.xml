@@ -25,6 +25,7 @@
       <validValue name="SPLIT">27</validValue>
       <validValue name="ASSIGN">28</validValue>
       <validValue name="DRAIN">29</validValue>
+      <validValue name="COPIES">30</validValue>
     </enum>
   </types>
 
@@ -48,7 +49,7 @@
   <sbe:message name="StoreCommand" id="2" description="the fields that a kind does not need are 0">
     <field name="kind" id="1" type="StoreCommandKind"/>
     <field name="shard" id="2" type="uint8"/>
-    <field name="number" id="3" type="uint64" description="of the sweep, since when the shard has its holders, version of the shard map, capacity in bytes, or 1 to drain a node and 0 to use it again"/>
+    <field name="number" id="3" type="uint64" description="of the sweep, since when the shard has its holders, version of the shard map, capacity in bytes, copies of each frame, or 1 to drain a node and 0 to use it again"/>
     <field name="digest" id="4" type="Words" description="root, snapshot, marks or node"/>
     <field name="leaving" id="5" type="Words" description="holder that the new node replaces"/>
     <field name="signature" id="6" type="SignatureWords" description="of the owner of a name"/>
@@ -71,6 +72,7 @@
   <sbe:message name="StoreFrames" id="5" description="asks a node to store frames">
     <field name="put" id="1" type="uint64" description="number that repeated messages share"/>
     <field name="version" id="2" type="uint64" description="latest change of these shards that the sender knows"/>
+    <field name="isMarks" id="6" type="BooleanType" description="whether the frames are the marks of a sweep, which a full node stores too"/>
     <group name="frames" id="3" dimensionType="groupSizeEncoding" description="up to 1,600 different frames">
       <field name="frame" id="4" type="Words"/>
       <field name="sweep" id="5" type="uint64" description="number of the upload"/>
@@ -81,9 +83,9 @@
     <field name="newCount" id="2" type="uint16" description="frames that were missing at first"/>
     <field name="signature" id="3" type="SignatureWords"/>
   </sbe:message>
-  <sbe:message name="CompareShard" id="7" description="hash of all frames in a shard">
+  <sbe:message name="CompareShard" id="7" description="sum of all digests in a shard">
     <field name="shard" id="1" type="uint8"/>
-    <field name="hash" id="2" type="Words"/>
+    <field name="sum" id="2" type="Words"/>
   </sbe:message>
   <sbe:message name="ReconcileShard" id="8" description="finds the frames that one of two holders lacks">
     <field name="shard" id="1" type="uint8"/>

@@ -85,23 +85,27 @@
   <sbe:message name="PutFrames" id="20" description="from a user: stores frames in the network">
     <field name="id" id="1" type="uint64" description="the answer has the same one"/>
     <field name="sweep" id="2" type="uint64" description="number of the upload, see io.venation.cam.StoreCommand"/>
+    <field name="isMarks" id="4" type="BooleanType" description="whether the frames are the marks of this sweep, which full nodes store too"/>
     <data name="digests" id="3" type="varBytes" description="1 to 64 digests of 32 bytes. The node requests the frames that are missing"/>
   </sbe:message>
   <sbe:message name="FramesPut" id="21" description="answers a PutFrames, as soon as the frames are durable">
     <field name="id" id="1" type="uint64"/>
+    <field name="copies" id="3" type="uint8" description="each frame is on the disks of at least so many holders"/>
+    <field name="holders" id="4" type="uint8" description="nodes that should store each frame"/>
     <data name="problem" id="2" type="varBytes" description="one line for the user, UTF-8; empty if the frames are durable"/>
   </sbe:message>
   <sbe:message name="ReadFrames" id="22" description="to a node: requests frames of the network. To a user: requests frames that the user stores">
     <field name="isLocal" id="2" type="BooleanType" description="whether the receiver must not ask other nodes, which could ask it in turn"/>
     <data name="digests" id="1" type="varBytes" description="up to 16 digests of 32 bytes"/>
   </sbe:message>
-  <sbe:message name="FrameRead" id="23" description="answers a ReadFrames, once for each digest">
-    <field name="digest" id="1" type="Digest"/>
-    <data name="frame" id="2" type="varBytes" description="12,288 bytes; empty if the frame was not found"/>
+  <sbe:message name="FramesRead" id="49" description="answers a ReadFrames, with up to four of its frames">
+    <data name="digests" id="1" type="varBytes" description="1 to 4 digests of 32 bytes"/>
+    <data name="frames" id="2" type="varBytes" description="12,288 bytes for each digest; empty if none of these frames was found"/>
   </sbe:message>
   <sbe:message name="CheckFrames" id="24" description="from a user or another node: lets a node verify its copies of frames">
     <field name="id" id="1" type="uint64" description="the answer has the same one"/>
     <field name="node" id="2" type="Digest" description="the receiver, or a node that the receiver asks"/>
+    <field name="isQuick" id="4" type="BooleanType" description="whether the node only looks the frames up, and does not read them"/>
     <data name="digests" id="3" type="varBytes" description="up to 64 digests of 32 bytes"/>
   </sbe:message>
   <sbe:message name="FramesChecked" id="25" description="answers a CheckFrames">

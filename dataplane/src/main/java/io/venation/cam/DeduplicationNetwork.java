@@ -47,6 +47,7 @@ public final class DeduplicationNetwork {
     private final class Put {
         private final long id = node.host().random().nextLong();
         private final List<Offer> frames;
+        private final boolean isMarks;
         private final Consumer<Result> then;
         private final Map<Digest, List<Offer>> batches = new HashMap<>();
         /** By node that has signed: how many frames were new. */
@@ -54,7 +55,8 @@ public final class DeduplicationNetwork {
 
         private Set<Shard> shards = Set.of();
 
-        Put(final List<Offer> frames, final Consumer<Result> then) {
+        Put(final List<Offer> frames, final boolean isMarks, final Consumer<Result> then) {
+            this.isMarks = isMarks;
             this.frames = frames;
             this.then = then;
         }
@@ -85,7 +87,7 @@ public final class DeduplicationNetwork {
                 }
             }
             batches.forEach((holder, batch) -> {
-                final StoreFrames message = state.message(id, batch);
+                final StoreFrames message = state.message(id, isMarks, batch);
                 node.offers().offer(id, holder, () -> puts.contains(this) ? message : null, newCount -> {
                     signed.put(holder, newCount);
                     check();
@@ -137,21 +139,22 @@ public final class DeduplicationNetwork {
     /**
      * Stores frames. This node must provide them until the result.
      *
-     * @param sweep  number of the upload, the result of {@link StoreCommand#open}.
-     * @param frames 1 to {@value StoreMessage#FRAME_LIMIT}.
-     * @param then   receives the result, within 30 s.
+     * @param sweep   number of the upload, the result of {@link StoreCommand#open}.
+     * @param isMarks whether the frames are the marks of this sweep, which full nodes store too.
+     * @param frames  1 to {@value StoreMessage#FRAME_LIMIT}.
+     * @param then    receives the result, within 30 s.
      */
-    public void put(final long sweep, final List<Digest> frames, final Consumer<Result> then) {
+    public void put(final long sweep, final boolean isMarks, final List<Digest> frames, final Consumer<Result> then) {
         if (frames.isEmpty() || frames.size() > StoreMessage.FRAME_LIMIT) {
             throw new IllegalArgumentException(
                     "frames=" + frames.size() + ": must be from 1 to " + StoreMessage.FRAME_LIMIT);
         }
-        put(frames.stream().distinct().map(frame -> new Offer(frame, sweep)).toList(), then);
+        put(frames.stream().distinct().map(frame -> new Offer(frame, sweep)).toList(), isMarks, then);
     }
 
     /** Stores frames that have sweep numbers already. */
-    void put(final List<Offer> offers, final Consumer<Result> then) {
-        final Put put = new Put(offers, then);
+    void put(final List<Offer> offers, final boolean isMarks, final Consumer<Result> then) {
+        final Put put = new Put(offers, isMarks, then);
         puts.add(put);
         if (node.state() != null) {
             put.offer(node.state());

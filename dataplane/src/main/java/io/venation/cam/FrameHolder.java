@@ -119,7 +119,7 @@ final class FrameHolder {
                 newCounts.merge(message.put(), isYoung ? message.frames().size() : missing.size(), Math::max);
         if (missing.isEmpty()) {
             sign(from, message, newCount);
-        } else {
+        } else if (message.isMarks() || frames.hasRoom(missing.size())) {
             frames.fetch(from, missing, () -> sign(from, message, newCount));
         }
     }
@@ -183,7 +183,7 @@ final class FrameHolder {
                 kept.stream().limit(StoreMessage.FRAME_LIMIT).map(node::offer).toList();
         if (!isReturning && !next.isEmpty()) {
             isReturning = true;
-            node.puts().put(next, result -> {
+            node.puts().put(next, false, result -> {
                 isReturning = false;
                 if (!(result instanceof Result.Failed)) {
                     final List<Digest> stored = next.stream()
@@ -199,7 +199,7 @@ final class FrameHolder {
     }
 
     private StoreFrames message(final long put, final Stream<Digest> offered) {
-        return node.state().message(put, offered.map(node::offer).toList());
+        return node.state().message(put, false, offered.map(node::offer).toList());
     }
 
     /**

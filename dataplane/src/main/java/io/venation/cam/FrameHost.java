@@ -19,13 +19,21 @@ public interface FrameHost {
     /** Returns the number of frames on the disk of this node. */
     long count();
 
+    /** Returns whether the disk has space for more frames. Some space must remain for the marks of a sweep. */
+    boolean hasRoom(int count);
+
     /**
      * Returns the frames on the disk of this node.
      *
      * @param slots selects them by {@link io.venation.frame.LatticeCoordinates#placementSlot}.
-     * @return a copy in ascending order.
+     * @return a copy, in any order.
      */
     List<Digest> frames(IntPredicate slots);
+
+    /** Returns the sum of the {@link #frames} in some slots. Each of the four words of the digests is added separately, modulo 2⁶⁴. */
+    default Digest sum(final IntPredicate slots) {
+        return frames(slots).stream().reduce(SlotDigests.ZERO, SlotDigests::plus);
+    }
 
     /**
      * Returns the frames that this node has lost, because they were damaged on its disk. {@link #contains} and {@link #frames} leave them

@@ -49,7 +49,10 @@ final class ModelCodec implements MessageCodec {
 
     private static StoreFrames frames(final long fetch, final List<Digest> frames) {
         return new StoreFrames(
-                fetch, 0, frames.stream().map(frame -> new Offer(frame, 0)).toList());
+                fetch,
+                0,
+                false,
+                frames.stream().map(frame -> new Offer(frame, 0)).toList());
     }
 
     @Override

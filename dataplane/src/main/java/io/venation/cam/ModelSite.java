@@ -41,6 +41,9 @@ final class ModelSite extends HostDecorator implements Protocol, FrameHost {
         /** Whether the disk is lost for good. It then still tells which frames it had. */
         boolean isLost;
 
+        /** Whether the disk has only space for the marks of sweeps. */
+        boolean isFull;
+
         Disk(final long capacity) {
             this.capacity = capacity;
         }
@@ -165,6 +168,11 @@ final class ModelSite extends HostDecorator implements Protocol, FrameHost {
     }
 
     @Override
+    public boolean hasRoom(final int count) {
+        return !disk.isFull;
+    }
+
+    @Override
     public long count() {
         return disk.frames.size();
     }
@@ -201,6 +209,7 @@ final class ModelSite extends HostDecorator implements Protocol, FrameHost {
             store.puts()
                     .put(
                             state.sweep(),
+                            true,
                             List.of(marks),
                             result -> then.accept(result instanceof Result.Failed ? null : marks));
         });

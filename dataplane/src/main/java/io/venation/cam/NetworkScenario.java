@@ -28,9 +28,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Lets some nodes store objects, remove them, replace holders, and sweep. One disk can be lost for good, and an operator can drain a node
- * several times. At any time, a majority of the holders has each acknowledged frame. In the end, all shards have enough holders and no
- * longer change, and all holders have exactly the frames of the remaining objects.
+ * Lets some nodes store objects, remove them, replace holders, and sweep. Disks are full for some time, one can be lost for good, and an
+ * operator can drain a node several times. At any time, a majority of the holders has each acknowledged frame. In the end, all shards have
+ * enough holders and no longer change, and all holders have exactly the frames of the remaining objects.
  */
 public class NetworkScenario implements Scenario {
     private static final Digest NETWORK = new Digest(1, 2, 3, 4);
@@ -43,6 +43,8 @@ public class NetworkScenario implements Scenario {
     private static final int SWEEP_COUNT = 8;
     private static final int REMOVAL_COUNT = 10;
     private static final int DRAIN_COUNT = 4;
+    private static final int FULL_COUNT = 2;
+    private static final long LONGEST_FULL_MS = 15_000;
     private static final long CHANGING_MS = 40_000;
     private static final long LONGEST_CHANGE_MS = 4_000;
     private static final long PLAN_MS = 1_000;
@@ -98,7 +100,7 @@ public class NetworkScenario implements Scenario {
             }
             final int to = world.random().nextInt(from, frames.size()) + 1;
             final List<Digest> part = frames.subList(from, to);
-            site.store().puts().put(sweep, part, result -> {
+            site.store().puts().put(sweep, false, part, result -> {
                 if (result instanceof Result.Failed) {
                     put(sweep, from);
                     return;
@@ -210,6 +212,7 @@ public class NetworkScenario implements Scenario {
                 remove(any(roots));
             }
         });
+        plan(FULL_COUNT, () -> fill(disks.get(any(nodes))));
         if (isOneSpare && !isOneEmpty) {
             plan(DRAIN_COUNT, () -> drain(nodes.getLast()));
         }
@@ -316,6 +319,11 @@ public class NetworkScenario implements Scenario {
                                     || world.nanoTime() - seenNs.getOrDefault(node, 0L)
                                             > TimeUnit.MILLISECONDS.toNanos(GRACE_MS));
         }
+    }
+
+    private void fill(final ModelSite.Disk disk) {
+        disk.isFull = true;
+        world.after(world.random().nextLong(LONGEST_FULL_MS), () -> disk.isFull = false);
     }
 
     /** Drains a node, or uses it again. */

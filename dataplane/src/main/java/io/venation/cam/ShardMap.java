@@ -229,6 +229,15 @@ public final class ShardMap {
     }
 
     /**
+     * Changes how many nodes should store each frame. The plans add the holders.
+     *
+     * @throws IllegalArgumentException if a shard has more holders, or will have more after its change.
+     */
+    ShardMap withCopies(final int count) {
+        return new ShardMap(version + 1, count, slots, slotCounts, shards);
+    }
+
+    /**
      * Continues after a recovery of the ledger. The lost maps can have had other holders, so no put with one of them is valid any more.
      *
      * @return a map with the same holders, and without changes. Its version is higher than those of all lost maps.

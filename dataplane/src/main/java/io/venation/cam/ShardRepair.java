@@ -11,10 +11,11 @@ import java.lang.foreign.Arena;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Copies the frames that a holder has missed. The holders of a shard compare a hash of all its frames. Only if it differs, they find
+ * Copies the frames that a holder has missed. The holders of a shard compare the sum of its digests. Only if it differs, they find
  * the differences. One thread.
  */
 final class ShardRepair {
@@ -30,31 +31,22 @@ final class ShardRepair {
         this.frames = frames;
     }
 
-    /** Compares all shards of this node with their other holders. */
-    void compare() {
+    /** Compares the shards of this node with some of their other holders. */
+    void compare(final Predicate<Digest> isOther) {
         final Digest self = node.host().self();
         final ShardMap map = node.state().map();
         for (int i = 0; i < map.shards().size(); i++) {
-            final List<Digest> holders = map.holders(i);
-            if (holders.size() > 1 && holders.contains(self)) {
-                final Compare message = new Compare(i, hash(node.framesOf(i)));
-                holders.stream().filter(holder -> !holder.equals(self)).forEach(holder -> node.send(holder, message));
+            final List<Digest> others = new ArrayList<>(map.holders(i));
+            if (others.remove(self)) {
+                final int shard = i;
+                others.stream().filter(isOther).forEach(other -> node.send(other, new Compare(shard, sum(shard))));
             }
         }
     }
 
-    private static Digest hash(final List<Digest> all) {
-        Digest hash = StoreCommand.NONE;
-        for (int from = 0; from < all.size(); from += StoreMessage.FRAME_LIMIT) {
-            final List<Digest> part = all.subList(from, Math.min(all.size(), from + StoreMessage.FRAME_LIMIT));
-            final byte[] bytes = new byte[(part.size() + 1) * DigestSet.DIGEST_LENGTH];
-            hash.write(bytes, 0);
-            for (int i = 0; i < part.size(); i++) {
-                part.get(i).write(bytes, (i + 1) * DigestSet.DIGEST_LENGTH);
-            }
-            hash = Digest.of(bytes);
-        }
-        return hash;
+    private Digest sum(final int shard) {
+        final ShardMap map = node.state().map();
+        return frames.sum(slot -> map.shardOf(slot) == shard);
     }
 
     private boolean isShared(final Digest other, final int shard) {
@@ -65,7 +57,7 @@ final class ShardRepair {
     }
 
     void onCompare(final Digest from, final Compare message) {
-        if (isShared(from, message.shard()) && !message.hash().equals(hash(node.framesOf(message.shard())))) {
+        if (isShared(from, message.shard()) && !message.sum().equals(sum(message.shard()))) {
             reconcile(from, message.shard(), null);
         }
     }

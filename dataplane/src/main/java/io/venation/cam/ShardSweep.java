@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * Frees the frames that no root and no open upload needs. A node that begins a sweep also marks the wanted frames. Each holder then
- * completes its shards, and frees the others. One thread.
+ * frees the others, and completes its shards. One thread.
  */
 final class ShardSweep {
     private final StoreNode node;
@@ -95,11 +95,17 @@ final class ShardSweep {
         }
     }
 
-    /** Frees the garbage of a shard. Before, this node must have all wanted frames, so that it can refuse the others from now on. */
+    /**
+     * Frees the garbage of a shard. Then copies the wanted frames that this node lacks: a full disk has space for them only now. When it
+     * has all of them, this node can refuse the other frames.
+     */
     private void sweep(final State state, final int shard, final Set<Digest> marked) {
         if (node.state().sweep() != state.sweep() || !isHolder(shard) || isSwept(shard)) {
             return;
         }
+        final List<Digest> garbage = node.storedFrames(each -> each == shard);
+        garbage.removeIf(frame -> marked.contains(frame) || node.sweepOf(frame) >= state.limit());
+        frames.free(garbage);
         final List<Digest> missing = new ArrayList<>(marked);
         missing.removeIf(frames::contains);
         if (!missing.isEmpty()) {
@@ -110,9 +116,6 @@ final class ShardSweep {
             }
             return; // the next call of work() continues
         }
-        final List<Digest> garbage = node.storedFrames(each -> each == shard);
-        garbage.removeIf(frame -> marked.contains(frame) || node.sweepOf(frame) >= state.limit());
-        frames.free(garbage);
         swept.put(shard, state);
         node.forgetBelow(state.limit());
     }

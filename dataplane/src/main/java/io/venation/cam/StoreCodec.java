@@ -7,6 +7,7 @@ import io.venation.cam.StoreMessage.Reconcile;
 import io.venation.cam.StoreMessage.State;
 import io.venation.cam.StoreMessage.StoreFrames;
 import io.venation.cam.StoreMessage.WantFrames;
+import io.venation.codec.cam.BooleanType;
 import io.venation.codec.cam.CompareShardDecoder;
 import io.venation.codec.cam.CompareShardEncoder;
 import io.venation.codec.cam.FramesStoredDecoder;
@@ -44,7 +45,8 @@ public final class StoreCodec implements MessageCodec {
                 final StoreFramesEncoder to = new StoreFramesEncoder()
                         .wrapAndApplyHeader(buffer, offset, header)
                         .put(request.put())
-                        .version(request.version());
+                        .version(request.version())
+                        .isMarks(request.isMarks() ? BooleanType.T : BooleanType.F);
                 final StoreFramesEncoder.FramesEncoder group =
                         to.framesCount(request.frames().size());
                 for (final Offer offer : request.frames()) {
@@ -65,7 +67,7 @@ public final class StoreCodec implements MessageCodec {
                 final CompareShardEncoder to = new CompareShardEncoder()
                         .wrapAndApplyHeader(buffer, offset, header)
                         .shard((short) comparison.shard());
-                NodeTypes.put(to.hash(), comparison.hash());
+                NodeTypes.put(to.sum(), comparison.sum());
                 yield to;
             }
             case final Reconcile sent ->
@@ -111,6 +113,7 @@ public final class StoreCodec implements MessageCodec {
                     yield new StoreFrames(
                             request.put(),
                             request.version(),
+                            request.isMarks() == BooleanType.T,
                             NodeTypes.list(
                                     group,
                                     group.count(),
@@ -124,7 +127,7 @@ public final class StoreCodec implements MessageCodec {
                 case CompareShardDecoder.TEMPLATE_ID -> {
                     final CompareShardDecoder comparison =
                             new CompareShardDecoder().wrapAndApplyHeader(from, 0, header);
-                    yield new Compare(comparison.shard(), NodeTypes.digest(comparison.hash()));
+                    yield new Compare(comparison.shard(), NodeTypes.digest(comparison.sum()));
                 }
                 case ReconcileShardDecoder.TEMPLATE_ID -> {
                     final ReconcileShardDecoder sent = new ReconcileShardDecoder().wrapAndApplyHeader(from, 0, header);

@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * @param kind      of the command.
  * @param shard     number of a shard.
- * @param number    of a sweep, {@link Shard#since}, version of the shard map, bytes, or a boolean.
+ * @param number    of a sweep, {@link Shard#since}, version of the shard map, bytes, copies, or a boolean.
  * @param digest    root, snapshot, marks or node.
  * @param leaving   holder that a new node replaces.
  * @param name      of a snapshot.
@@ -173,6 +173,15 @@ public record StoreCommand(
      */
     public static StoreCommand lose(final Digest node) {
         return new StoreCommand(StoreCommandKind.LOSE, 0, 0, node, NONE);
+    }
+
+    /**
+     * Sets how many nodes should store each frame. The ledger refuses this if a shard has more holders.
+     *
+     * @param count 1 to {@value ShardMap#COPY_LIMIT}.
+     */
+    public static StoreCommand copies(final int count) {
+        return new StoreCommand(StoreCommandKind.COPIES, 0, count, NONE, NONE);
     }
 
     /** Begins a sweep. The result is its number. */

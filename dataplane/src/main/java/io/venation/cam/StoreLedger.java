@@ -68,7 +68,7 @@ public class StoreLedger implements StateMachine {
     private static final long DONE = 0;
     /** More sweeps than the ledger can lose. */
     private static final long RECOVERY_STEP = 1L << 32;
-    /** Nodes that should store each frame. */
+    /** Nodes that should store each frame, until a command changes this. */
     private static final int COPIES = 3;
     /** The first byte of a command for the map of the users is lower than that of any {@link StoreCommand}. */
     private static final int FIRST_KIND = StoreCommandKind.OPEN.value();
@@ -312,6 +312,7 @@ public class StoreLedger implements StateMachine {
             case MARK -> mark(command);
             case ASSIGN -> assign(command);
             case DRAIN -> drain(command.digest(), command.number() != 0);
+            case COPIES -> replaceMap(state.map().withCopies(Math.clamp(command.number(), 0, Integer.MAX_VALUE)));
             default -> REFUSED;
         };
     }

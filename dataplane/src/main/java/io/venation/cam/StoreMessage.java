@@ -37,9 +37,10 @@ public sealed interface StoreMessage extends Message {
      *
      * @param put     number of the put, which repeated messages share.
      * @param version latest change of these shards that the sender knows: the highest {@link Shard#since}.
+     * @param isMarks whether the frames are the marks of a sweep. A full node stores them too, because it needs them to free frames.
      * @param frames  up to {@value #FRAME_LIMIT} different ones.
      */
-    record StoreFrames(long put, long version, List<Offer> frames) implements StoreMessage {
+    record StoreFrames(long put, long version, boolean isMarks, List<Offer> frames) implements StoreMessage {
         /** Copies the list, and checks everything. */
         public StoreFrames {
             checkRange("version", version, 0, Long.MAX_VALUE);
@@ -83,12 +84,12 @@ public sealed interface StoreMessage extends Message {
     }
 
     /**
-     * Contains a hash of all frames in a shard, for another holder.
+     * Summarises all frames in a shard, for another holder.
      *
      * @param shard number of the shard.
-     * @param hash  of the digests.
+     * @param sum   of the digests: see {@link FrameHost#sum}.
      */
-    record Compare(int shard, Digest hash) implements StoreMessage {
+    record Compare(int shard, Digest sum) implements StoreMessage {
         /** Checks the number of the shard. */
         public Compare {
             checkRange("shard", shard, 0, ShardMap.SHARD_LIMIT - 1);
@@ -144,12 +145,12 @@ public sealed interface StoreMessage extends Message {
         }
 
         /** Returns a message that is valid until one of its shards changes. */
-        StoreFrames message(final long put, final List<Offer> frames) {
+        StoreFrames message(final long put, final boolean isMarks, final List<Offer> frames) {
             final long version = frames.stream()
                     .mapToLong(offer -> shardOf(offer.frame).since())
                     .max()
                     .orElse(0);
-            return new StoreFrames(put, version, frames);
+            return new StoreFrames(put, version, isMarks, frames);
         }
     }
 

@@ -124,7 +124,7 @@ public class StoreNode implements Protocol {
             if (state != null) {
                 if (workCount++ % COMPARE_INTERVAL == 0) {
                     holder.freeOthers();
-                    repair.compare();
+                    repair.compare(other -> true);
                 }
                 sweeps.work();
             }
@@ -205,6 +205,13 @@ public class StoreNode implements Protocol {
     public void measure(final Collection<List<Long>> reads) {
         if (state != null) {
             planner.measure(reads);
+        }
+    }
+
+    /** Compares the common shards with a node that was gone or cut off, so that both soon have what they have missed. */
+    public void onReturn(final Digest other) {
+        if (state != null) {
+            repair.compare(other::equals);
         }
     }
 

@@ -426,6 +426,17 @@ public final class MappedFrameStore implements LocalStore {
         removal.freeLater(frames);
     }
 
+    /** Gives the space of freed frames back to the file system. Otherwise {@link #free} keeps it for the next frames. Forces the store. */
+    public void releaseSpace() {
+        assert owner.isCurrent();
+        removal.makeRoom();
+    }
+
+    /** Returns whether the store refuses all writes, because a force or a write to its journal has failed. */
+    public boolean hasFailed() {
+        return journal.hasFailed();
+    }
+
     /** Removes the obsolete records from the journal, however short it is. For tests. */
     void compact() {
         journal.compact(null);

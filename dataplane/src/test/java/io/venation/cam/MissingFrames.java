@@ -16,6 +16,11 @@ class MissingFrames implements FrameHost {
     }
 
     @Override
+    public boolean hasRoom(final int count) {
+        return true;
+    }
+
+    @Override
     public long count() {
         return frames(slot -> true).size();
     }

@@ -49,6 +49,7 @@ final class StoreCodecTest {
         return new StoreFrames(
                 random.nextLong(),
                 7,
+                random.nextBoolean(),
                 digests(frameCount).stream()
                         .map(frame -> new Offer(frame, random.nextInt(9)))
                         .toList());
@@ -138,7 +139,7 @@ final class StoreCodecTest {
         assertThrows(IllegalArgumentException.class, () -> new WantFrames(1, Collections.nCopies(2, digest)));
         assertThrows(
                 IllegalArgumentException.class,
-                () -> new StoreFrames(1, 1, List.of(new Offer(digest, 1), new Offer(digest, 2))));
+                () -> new StoreFrames(1, 1, false, List.of(new Offer(digest, 1), new Offer(digest, 2))));
         assertThrows(IllegalArgumentException.class, () -> new Offer(digest, -1));
         assertThrows(IllegalArgumentException.class, () -> new Compare(ShardMap.SHARD_LIMIT, digest));
         final ShardMap map = ShardMap.first(3, List.of(digest));

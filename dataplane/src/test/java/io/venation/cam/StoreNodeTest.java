@@ -158,7 +158,7 @@ final class StoreNodeTest {
 
     private Result put(final List<Digest> frames) {
         final List<Result> results = new ArrayList<>();
-        world.protocol(nodes.getFirst(), StoreNode.class).puts().put(1, frames, results::add);
+        world.protocol(nodes.getFirst(), StoreNode.class).puts().put(1, false, frames, results::add);
         world.run(MINUTE_MS / 2 + 1_000);
         assertEquals(1, results.size());
         return results.getFirst();

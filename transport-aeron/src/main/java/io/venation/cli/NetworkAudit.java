@@ -1,15 +1,17 @@
 package io.venation.cli;
 
-import io.venation.cam.ShardMap;
 import io.venation.frame.LatticeFrame;
-import io.venation.graph.DigestSet;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
 import io.venation.host.DistributedCAM;
+import io.venation.host.NetworkCheck;
+import io.venation.object.FrameFault;
 import io.venation.object.ObjectDamageException;
 import io.venation.object.ObjectReader;
 import io.venation.object.ObjectWriter;
 import io.venation.receipt.Digest;
+import io.venation.replica.FetchListener;
+import io.venation.replica.ReplicaFetch;
 import io.venation.store.FrameSink;
 import io.venation.store.MemoryFrameStore;
 import io.venation.store.StoreOptions;
@@ -20,11 +22,14 @@ import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.nio.channels.Channels;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,8 +38,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Injects faults into the nodes of {@code venation try network} while clients store files. Checks afterwards that each node provides all
- * files that the network has confirmed. One thread.
+ * Injects faults into the nodes of {@code venation try network} while clients store, read and remove files, and sweep. Checks afterwards
+ * that each node provides all files that the network has confirmed, and that a sweep frees all other frames. One thread.
  */
 final class NetworkAudit {
     private static final int CLIENT_COUNT = 3;
@@ -47,15 +52,109 @@ final class NetworkAudit {
     private static final int DAMAGED_BITS = 16;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** A file that a client has stored. The seed determines its contents. */
-    private record StoredFile(long seed, List<Digest> frames) {}
+    /** A client removes one of so many files, on average. It stores about half of them again. */
+    private static final int FILES_PER_REMOVAL = 4;
+
+    private static final long SWEEP_PAUSE_NS = TimeUnit.SECONDS.toNanos(3);
+
+    /** Works with the store through any nodes, until the audit is done. */
+    private abstract class Client implements Runnable {
+        final Random choice = new Random(random.nextLong());
+
+        /** The last connections. They can have left uploads open. */
+        private final Queue<DistributedCAM> closed = new ArrayDeque<>();
+
+        private final long pauseNs;
+
+        Client(final long pauseNs) {
+            this.pauseNs = pauseNs;
+        }
+
+        abstract void work(DistributedCAM store) throws IOException;
+
+        @Override
+        public void run() {
+            while (!isDone) {
+                workingCount.incrementAndGet();
+                final TriedNode node =
+                        trial.nodes().get(choice.nextInt(trial.nodes().size()));
+                try (DistributedCAM store = isPaused ? null : node.store()) {
+                    if (store != null) {
+                        endUploads(store);
+                        closed.add(store);
+                        work(store);
+                    }
+                } catch (final IOException | UncheckedIOException e) {
+                    // the node is faulty, or too few others answer
+                } finally {
+                    workingCount.decrementAndGet();
+                }
+                LockSupport.parkNanos(pauseNs);
+            }
+        }
+
+        void endUploads(final DistributedCAM store) throws IOException {
+            while (!closed.isEmpty()) {
+                store.endUploads(closed.element());
+                closed.remove();
+            }
+        }
+    }
+
+    private final class Writer extends Client {
+        /** Roots of the confirmed files of this client. */
+        private final List<Digest> own = new ArrayList<>();
+
+        /** Seeds of the files whose removal the network has confirmed. A sweep can be freeing their frames. */
+        private final Deque<Long> removed = new ArrayDeque<>();
+
+        Writer() {
+            super(RETRY_NS);
+        }
+
+        @Override
+        void work(final DistributedCAM store) {
+            try (Arena arena = Arena.ofConfined()) {
+                for (int i = 0; i < FILES_PER_CONNECTION && !isPaused && !isDone; i++) {
+                    final boolean isAgain = !removed.isEmpty() && choice.nextInt(2 * FILES_PER_REMOVAL) == 0;
+                    final long seed = isAgain ? removed.removeLast() : choice.nextLong();
+                    final Digest root = write(store, seed);
+                    if (store.pin(StoredPath.write(root, arena))) {
+                        files.put(root, seed);
+                        own.add(root);
+                        storedCount.incrementAndGet();
+                    }
+                    if (!own.isEmpty() && choice.nextInt(FILES_PER_REMOVAL) == 0) {
+                        final Digest old = own.remove(choice.nextInt(own.size()));
+                        final long oldSeed = files.remove(old);
+                        isProvided(store, old, oldSeed); // false if its holders do not answer
+                        if (store.unpin(StoredPath.write(old, arena))) {
+                            removed.add(oldSeed);
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    private final class Sweeper extends Client {
+        Sweeper() {
+            super(SWEEP_PAUSE_NS);
+        }
+
+        @Override
+        void work(final DistributedCAM store) throws IOException {
+            store.sweep();
+        }
+    }
 
     private final NetworkTrial trial;
     private final Random random;
-    /** The confirmed files by root. */
-    private final Map<Digest, StoredFile> files = new ConcurrentHashMap<>();
+    /** By root of a confirmed file: the seed that determines its contents. */
+    private final Map<Digest, Long> files = new ConcurrentHashMap<>();
 
-    private final AtomicInteger uploadingCount = new AtomicInteger();
+    private final AtomicInteger storedCount = new AtomicInteger();
+    private final AtomicInteger workingCount = new AtomicInteger();
     private volatile boolean isPaused;
     private volatile boolean isDone;
     private boolean isCut;
@@ -66,30 +165,33 @@ final class NetworkAudit {
     }
 
     int fileCount() {
-        return files.size();
+        return storedCount.get();
     }
 
     /** Returns the first failure in one line, or null. */
     String run(final Duration duration) throws IOException {
-        final List<Thread> clients = new ArrayList<>();
+        final List<Client> clients = new ArrayList<>(List.of(new Sweeper()));
         for (int i = 0; i < CLIENT_COUNT; i++) {
-            final long seed = random.nextLong();
-            clients.add(Thread.startVirtualThread(() -> storeFiles(new Random(seed))));
+            clients.add(new Writer());
         }
+        final List<Thread> threads = clients.stream()
+                .map(client -> Thread.ofPlatform().daemon().start(client))
+                .toList();
         try {
             final long startNs = System.nanoTime();
             while (System.nanoTime() - startNs < duration.toNanos()) {
-                trial.letClientsWork(random, files::size, FILES_PER_FAULT);
+                trial.letClientsWork(random, storedCount::get, FILES_PER_FAULT);
                 trial.requireAlive();
                 disturb();
             }
             endFaults();
-            final int count = files.size();
-            trial.await("clients can store files again", () -> files.size() > count);
+            final int count = storedCount.get();
+            trial.await("clients can store files again", () -> storedCount.get() > count);
             loseFrames(trial.nodes().get(random.nextInt(trial.nodes().size()))); // also in a short run
             isDone = true;
-            trial.await("all clients have an answer", () -> clients.stream().noneMatch(Thread::isAlive));
+            trial.await("all clients have an answer", () -> threads.stream().noneMatch(Thread::isAlive));
             trial.awaitCopies();
+            freeOthers(clients);
             for (final TriedNode node : trial.nodes()) {
                 awaitFiles(node);
             }
@@ -102,35 +204,7 @@ final class NetworkAudit {
         }
     }
 
-    // ---- clients
-
-    /** Stores files through any nodes, until the audit is done. */
-    private void storeFiles(final Random choice) {
-        while (!isDone) {
-            uploadingCount.incrementAndGet();
-            final TriedNode node =
-                    trial.nodes().get(choice.nextInt(trial.nodes().size()));
-            try (DistributedCAM store = isPaused ? null : node.store()) {
-                for (int i = 0; i < FILES_PER_CONNECTION && !isPaused && !isDone; i++) {
-                    storeFile(store, choice.nextLong());
-                }
-            } catch (final IOException | UncheckedIOException e) {
-                // the node is faulty, or too few others have stored the frames
-            } finally {
-                uploadingCount.decrementAndGet();
-            }
-            LockSupport.parkNanos(RETRY_NS);
-        }
-    }
-
-    private void storeFile(final DistributedCAM store, final long seed) {
-        final Digest root = write(store, seed);
-        try (Arena arena = Arena.ofConfined()) {
-            if (store.pin(StoredPath.write(root, arena))) {
-                files.put(root, new StoredFile(seed, frames(seed)));
-            }
-        }
-    }
+    // ---- files
 
     private static byte[] contents(final long seed) {
         final Random bytes = new Random(seed);
@@ -144,16 +218,6 @@ final class NetworkAudit {
         final ObjectWriter writer = new ObjectWriter(store);
         writer.write(contents, 0, contents.length);
         return writer.finish();
-    }
-
-    /** Returns the frames of which a file consists. */
-    private static List<Digest> frames(final long seed) {
-        final List<Digest> frames = new ArrayList<>();
-        try (MemoryFrameStore store = new MemoryFrameStore(Kernels.select(), DigestAlgorithm.BLAKE3)) {
-            write(store, seed);
-            store.forEach((digest, receipt, frame) -> frames.add(Digest.read(digest)));
-        }
-        return frames;
     }
 
     // ---- faults
@@ -211,11 +275,9 @@ final class NetworkAudit {
             trial.restart(node);
         }
         isPaused = true;
-        trial.await("all uploads have ended", () -> uploadingCount.get() == 0);
+        trial.await("all uploads have ended", () -> workingCount.get() == 0);
         trial.awaitCopies();
-        for (final TriedNode each : trial.nodes()) {
-            trial.await("node " + each.number() + " has all its frames", () -> hasAllFrames(each));
-        }
+        trial.await("each holder has all its frames on its disk", this::hasAllCopies);
         isPaused = false;
     }
 
@@ -237,27 +299,57 @@ final class NetworkAudit {
 
     // ---- checks
 
-    /** Returns whether a node has all confirmed frames of its shards on its own disk. */
-    private boolean hasAllFrames(final TriedNode node) throws IOException {
-        final ShardMap map = trial.shardMap();
-        final Digest id = LedgerTrial.id(node).digest();
-        final List<Digest> wanted = files.values().stream()
-                .flatMap(file -> file.frames.stream())
-                .distinct()
-                .filter(frame -> map.holders(map.shardOf(frame)).contains(id))
-                .toList();
-        final TriedNode reader = trial.nodes().get(node.number() % trial.nodes().size());
-        try (DistributedCAM disk = node.disk(reader);
-                Arena arena = Arena.ofConfined()) {
-            final long digests = arena.allocate((wanted.size() + 1L) * DigestSet.DIGEST_LENGTH, Long.BYTES)
-                    .address();
-            for (int i = 0; i < wanted.size(); i++) {
-                wanted.get(i).write(digests + (long) i * DigestSet.DIGEST_LENGTH);
-            }
-            final int[] count = {0};
-            disk.fetch(digests, wanted.size(), (index, frame) -> count[0]++);
-            return count[0] == wanted.size();
+    /** Lets each holder read its copies of all wanted frames from its own disk. Returns whether none is missing or damaged. */
+    private boolean hasAllCopies() throws IOException {
+        try (DistributedCAM store = trial.first().store()) {
+            final NetworkCheck.Result result = store.verify(new NetworkCheck.Listener() {
+                @Override
+                public void onProgress(final long frameCount) {
+                    // the audit prints only its faults
+                }
+
+                @Override
+                public void onDamage(final Digest frame, final FrameFault fault, final Digest root) {
+                    // the result names the holders that lack it
+                }
+            });
+            return result.missing().isEmpty() && result.silent().isEmpty();
         }
+    }
+
+    /** Removes all files that are not confirmed, and sweeps. Waits until the disks have only the other files, and the marks of the sweep. */
+    private void freeOthers(final List<Client> clients) throws IOException {
+        final long[] keptCount = {0};
+        trial.await("a sweep finds all frames", () -> {
+            try (DistributedCAM store = trial.first().store();
+                    Arena arena = Arena.ofConfined();
+                    MemoryFrameStore marks = new MemoryFrameStore(Kernels.select(), DigestAlgorithm.BLAKE3)) {
+                for (final Client client : clients) {
+                    client.endUploads(store);
+                }
+                store.roots().keySet().stream()
+                        .filter(root -> !files.containsKey(root))
+                        .forEach(root -> store.unpin(StoredPath.write(root, arena)));
+                keptCount[0] = store.sweep();
+                final Digest root = trial.storeState(true).marks();
+                final boolean isComplete = new ReplicaFetch(
+                                marks, Kernels.select(), DigestAlgorithm.BLAKE3, List.of(store), FetchListener.NONE)
+                        .fetch(root)
+                        .isComplete();
+                keptCount[0] += marks.frameCount();
+                return isComplete;
+            } catch (final IOException | UncheckedIOException e) {
+                return false; // this node may not know yet that another one runs again
+            }
+        });
+        trial.await("the disks have only the wanted frames", () -> {
+            long count = 0;
+            for (final TriedNode node : trial.nodes()) {
+                count += NetworkTrial.frameCount(node, "frames");
+            }
+            return count == NetworkTrial.COPY_COUNT * keptCount[0];
+        });
+        trial.await("each holder has all its frames on its disk", this::hasAllCopies);
     }
 
     /** Waits until a node provides all confirmed files. Another node can still be starting. */
@@ -265,13 +357,13 @@ final class NetworkAudit {
         final Set<Digest> left = new HashSet<>(files.keySet());
         trial.await("node " + node.number() + " provides all files", () -> {
             try (DistributedCAM store = node.store()) {
-                left.removeIf(root -> isProvided(store, root));
+                left.removeIf(root -> isProvided(store, root, files.get(root)));
             }
             return left.isEmpty();
         });
     }
 
-    private boolean isProvided(final DistributedCAM store, final Digest root) {
+    private static boolean isProvided(final DistributedCAM store, final Digest root, final long seed) {
         final ByteArrayOutputStream found = new ByteArrayOutputStream();
         try {
             final ObjectReader reader = ObjectReader.trusting(store); // the store has verified the frames
@@ -282,6 +374,6 @@ final class NetworkAudit {
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
-        return Arrays.equals(contents(files.get(root).seed), found.toByteArray());
+        return Arrays.equals(contents(seed), found.toByteArray());
     }
 }

@@ -1,7 +1,7 @@
 package io.venation.cli;
 
-import io.venation.cam.ShardMap;
 import io.venation.cam.StoreLedger;
+import io.venation.cam.StoreMessage.State;
 import io.venation.frame.LatticeFrame;
 import io.venation.host.NodeClient;
 import io.venation.ledger.CertifiedMap;
@@ -68,19 +68,22 @@ final class NetworkTrial extends LedgerTrial {
             for (final TriedNode node : running()) {
                 running.add(id(node).digest());
             }
-            return shardMap().shards().stream()
+            return storeState(false).map().shards().stream()
                     .allMatch(shard -> !shard.isChanging()
                             && shard.holders().size() == COPY_COUNT
                             && running.containsAll(shard.holders()));
         });
     }
 
-    /** Returns which nodes store the frames. */
-    ShardMap shardMap() throws IOException {
+    /**
+     * Returns the shard map and the latest sweep.
+     *
+     * @param isLatest whether the result must contain all earlier commands.
+     */
+    State storeState(final boolean isLatest) throws IOException {
         final NodeClient client = first().client();
-        final StateProof proof = client.state(false);
-        return StoreLedger.read(new CertifiedMap(proof.state(), client::frame)::get, null)
-                .map();
+        final StateProof proof = client.state(isLatest);
+        return StoreLedger.read(new CertifiedMap(proof.state(), client::frame)::get, null);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.venation.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.venation.cam.ShardMap;
 import io.venation.host.Invitation;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeContext.Broadcast;
@@ -111,6 +112,14 @@ final class NodeStartCommand implements Callable<Integer> {
     private Duration grace;
 
     @Option(
+            names = "--copies",
+            paramLabel = "N",
+            description =
+                    "With --store: nodes that should store each frame, 1 to 7. One node sets this for the whole network."
+                            + " The network can add copies later, but it cannot drop them (default: 3, or the last setting).")
+    private Integer copies;
+
+    @Option(
             names = "--members",
             paramLabel = "auto|manual",
             defaultValue = "auto",
@@ -160,6 +169,10 @@ final class NodeStartCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--public: add --ledger or --store, which guests can read");
         }
+        if (copies != null && (!store || copies < 1 || copies > ShardMap.COPY_LIMIT)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--copies needs --store, and must be from 1 to " + ShardMap.COPY_LIMIT);
+        }
         final LinePrinter printer = new LinePrinter(console);
         final NodeContext context = new NodeContext(node.directory())
                 .listen(listen.text())
@@ -171,6 +184,9 @@ final class NodeStartCommand implements Callable<Integer> {
                 .onError(error -> printer.error(error instanceof IOException ? error.getMessage() : error.toString()));
         if (store) {
             context.store().grace(grace.toMillis());
+            if (copies != null) {
+                context.copies(copies);
+            }
         } else if (ledger) {
             context.ledger();
         }

@@ -1,15 +1,13 @@
 package io.venation.cli;
 
 import io.venation.host.DistributedCAM;
-import io.venation.host.NodeDirectory;
 import io.venation.receipt.Suite;
-import io.venation.security.KeyDirectory;
 import io.venation.store.MappedFrameStore;
 import io.venation.store.RootedStore;
 import io.venation.store.StoreView;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
@@ -22,12 +20,8 @@ abstract class SingleStoreCommand extends StorageCommand {
                     + " needs a directory (default: $" + DefaultStore.VARIABLE + ").")
     private Path location;
 
-    @Option(
-            names = "--dir",
-            paramLabel = "DIR",
-            description =
-                    "For HOST:PORT: directory of a node, with the key to use (default: ~/.local/share/venation/node).")
-    private Path nodeDirectory = NodeDirectory.defaultPath();
+    @Mixin
+    private NodeKeyOption nodeKey;
 
     /** Reads from an open store and returns an exit code. */
     interface Reading {
@@ -46,7 +40,7 @@ abstract class SingleStoreCommand extends StorageCommand {
 
     /** Returns whether the store is that of a network. */
     final boolean isNetwork() {
-        return !Files.isDirectory(location()) && HostPort.orNull(location().toString()) != null;
+        return NodeKeyOption.isAddress(location());
     }
 
     /** Returns the directory of the store. Fails if the store is that of a network. */
@@ -70,11 +64,7 @@ abstract class SingleStoreCommand extends StorageCommand {
 
     /** Connects to the store of a network. */
     final DistributedCAM connect() throws IOException {
-        Interruption.defer();
-        final String address = location().toString();
-        final KeyDirectory keys = new PasswordOption().open(console(), NodeDirectory.keysIn(nodeDirectory));
-        return DistributedCAM.connect(
-                address, RunningNodeOption.trustSelf(new NodeDirectory(nodeDirectory, keys), address), keys);
+        return nodeKey.connect(console(), location().toString());
     }
 
     /** Opens an existing store in a directory or in a network, for changes of its roots. */

@@ -10,6 +10,7 @@ import io.venation.store.RootedStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -67,7 +68,8 @@ final class SnapshotCreateCommand extends SingleStoreCommand {
         final Optional<SourceImport> files =
                 source == null ? Optional.empty() : Optional.of(new SourceImport(this, source));
         final Snapshot snapshot;
-        final long framesAdded;
+        final Map<String, Object> counts = new LinkedHashMap<>();
+        final String text;
         try (RootedStore store = isNetwork() ? connect() : stores().open(directory(), suite)) {
             final SnapshotWriter snapshots = new SnapshotWriter(store, kernels(), suite.digestAlgorithm());
             if (store instanceof final DistributedCAM network) {
@@ -88,16 +90,21 @@ final class SnapshotCreateCommand extends SingleStoreCommand {
             snapshot = isReplacing
                     ? snapshots.replace(name, object, Instant.now())
                     : snapshots.create(name, object, Instant.now());
-            framesAdded = store.frameCount() - before;
+            if (store instanceof final DistributedCAM network) {
+                text = NetworkUpload.report(network, counts);
+            } else {
+                counts.put("frames_added", store.frameCount() - before);
+                text = Amount.frames(store.frameCount() - before) + " added";
+            }
         }
         final double seconds = (System.nanoTime() - startNs) / 1e9;
         if (json()) {
             final Map<String, Object> fields = SnapshotListCommand.fields(snapshot);
-            fields.put("frames_added", framesAdded);
+            fields.putAll(counts);
             fields.put("seconds", seconds);
             console().line(Json.of(fields));
         } else {
-            console().line(String.format(Locale.ROOT, "%s added, %.3f s", Amount.frames(framesAdded), seconds));
+            console().line(String.format(Locale.ROOT, "%s, %.3f s", text, seconds));
             console().line(snapshot.digest().toString());
         }
         return VenationMain.EXIT_OK;

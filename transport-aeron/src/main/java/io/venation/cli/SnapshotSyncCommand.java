@@ -1,8 +1,8 @@
 package io.venation.cli;
 
 import io.venation.file.SourcePaths;
-import io.venation.frame.LatticeFrame;
 import io.venation.hashing.DigestAlgorithm;
+import io.venation.host.DistributedCAM;
 import io.venation.object.FrameFault;
 import io.venation.peer.PeerStore;
 import io.venation.peer.StoreClient;
@@ -14,6 +14,7 @@ import io.venation.replica.FollowOptions;
 import io.venation.replica.ReplicaFetch;
 import io.venation.replica.StoreReconciliation;
 import io.venation.session.SessionException;
+import io.venation.snapshot.Snapshot;
 import io.venation.snapshot.Snapshots;
 import io.venation.store.FollowedStore;
 import io.venation.store.FrameSource;
@@ -21,6 +22,7 @@ import io.venation.store.FrameSourceException;
 import io.venation.store.LocalView;
 import io.venation.store.LogLimit;
 import io.venation.store.MappedFrameStore;
+import io.venation.store.RootedStore;
 import io.venation.store.StoreReader;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -53,7 +55,8 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  venation snapshot sync /srv/store /mnt/backup monday",
-            "  venation snapshot sync 10.0.0.2:40913 /srv/replica --follow"
+            "  venation snapshot sync 10.0.0.2:40913 /srv/replica --follow",
+            "  venation snapshot sync 10.0.0.1:40920 /mnt/backup --network"
         })
 final class SnapshotSyncCommand extends StorageCommand {
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
@@ -64,7 +67,8 @@ final class SnapshotSyncCommand extends StorageCommand {
     @Parameters(
             index = "1",
             paramLabel = "TARGET",
-            description = "Directory of the store to copy to; created if missing.")
+            description =
+                    "Store to copy to: a directory, which is created if it is missing, or HOST:PORT of a node that runs with --store.")
     private Path target;
 
     @Parameters(
@@ -114,6 +118,14 @@ final class SnapshotSyncCommand extends StorageCommand {
                     + " (default: only durable changes).")
     private boolean published;
 
+    @Option(
+            names = "--network",
+            description = "SOURCE is HOST:PORT of a node that runs with --store, not of `venation store serve`.")
+    private boolean isFromNetwork;
+
+    @Mixin
+    private NodeKeyOption nodeKey;
+
     @Mixin
     private ReceivePortOption receivePort;
 
@@ -131,13 +143,15 @@ final class SnapshotSyncCommand extends StorageCommand {
         }
         try (StoreSources sources = new StoreSources(this, receivePort, network)) {
             final boolean hasDigests = !roots.isEmpty() && roots.stream().allMatch(Snapshots::isDigest);
-            if (!hasDigests) {
+            if (!hasDigests && !isFromNetwork) {
                 warnUnauthenticated();
             }
-            final Optional<Suite> existing = MappedFrameStore.suite(target);
+            final Optional<Suite> existing =
+                    NodeKeyOption.isAddress(target) ? Optional.of(Suite.DEFAULT) : MappedFrameStore.suite(target);
             // For a new target, requireAny begins with the first root. Request that frame with the handshake.
-            final StoreSources.Source first =
-                    sources.open(source, hasDigests && existing.isEmpty() ? Digest.parse(roots.getFirst()) : null);
+            final StoreSources.Source first = isFromNetwork
+                    ? sources.add(source, nodeKey.connect(console(), source))
+                    : sources.open(source, hasDigests && existing.isEmpty() ? Digest.parse(roots.getFirst()) : null);
             for (final String other : others) {
                 sources.open(other);
             }
@@ -154,6 +168,14 @@ final class SnapshotSyncCommand extends StorageCommand {
     private void checkUsage() {
         if (all && !roots.isEmpty()) {
             throw new ParameterException(spec().commandLine(), "Use either --all or ROOTs, not both");
+        }
+        if (isFromNetwork && HostPort.orNull(source) == null) {
+            throw new ParameterException(spec().commandLine(), "--network: SOURCE must be HOST:PORT");
+        }
+        if ((isFromNetwork || NodeKeyOption.isAddress(target)) && (all || follow)) {
+            throw new ParameterException(
+                    spec().commandLine(),
+                    "--all and --follow do not work with a network, because no node has a list or a log of all frames");
         }
         if (!follow && (untilCurrent || mirror || published)) {
             throw new ParameterException(
@@ -278,11 +300,12 @@ final class SnapshotSyncCommand extends StorageCommand {
     }
 
     private Collection<Digest> wanted(final StoreSources.Source first, final Suite suite) {
+        final Snapshots snapshots = first.frames() instanceof final DistributedCAM store
+                ? new Snapshots(store, kernels(), suite.digestAlgorithm()) // its ledger has the names
+                : new Snapshots(first.frames(), first::roots, kernels(), suite.digestAlgorithm());
         return roots.isEmpty()
                 ? first.roots()
-                : roots.stream()
-                        .map(new Snapshots(first.frames(), first::roots, kernels(), suite.digestAlgorithm())::findRoot)
-                        .toList();
+                : roots.stream().map(snapshots::findRoot).toList();
     }
 
     private static void requireAny(final Collection<Digest> wanted, final StoreSources sources) {
@@ -326,28 +349,50 @@ final class SnapshotSyncCommand extends StorageCommand {
             final Suite suite,
             final Collection<Digest> wanted)
             throws IOException {
-        final long totalBytes =
-                roots.isEmpty() ? first.frameCount() * LatticeFrame.LENGTH : -1; // a root can be any part of the store
+        final long totalBytes = roots.isEmpty() ? first.length() : -1; // a root can be any part of the store
         FetchResult sum = new FetchResult(0, 0, 0, 0, 0);
         StoreReconciliation.Result reconciled = null;
         long complete = 0;
-        try (MappedFrameStore store = stores().open(target, suite);
+        try (RootedStore store = NodeKeyOption.isAddress(target)
+                        ? nodeKey.connect(console(), target.toString())
+                        : stores().open(target, suite);
                 Progress progress = Progress.of(console(), "synced", totalBytes, json())) {
             final FetchListener listener = new Faults(sources, progress);
             if (all) {
-                reconciled = reconcile(store, sources, first, suite.digestAlgorithm(), listener);
+                reconciled = reconcile((MappedFrameStore) store, sources, first, suite.digestAlgorithm(), listener);
                 sum = reconciled.frames();
             }
             final ReplicaFetch fetch =
                     new ReplicaFetch(store, kernels(), suite.digestAlgorithm(), sources.frames(), listener);
             for (final Digest root : wanted) {
-                final FetchResult result = fetch.fetch(root);
+                final FetchResult result =
+                        store instanceof final DistributedCAM nodes ? publish(fetch, root, nodes) : fetch.fetch(root);
                 complete += result.isComplete() ? 1 : 0;
                 sum = sum.plus(result);
             }
         }
         report(sources, wanted.size(), complete, sum, reconciled, sources.seconds());
         return sum.isComplete() ? VenationMain.EXIT_OK : VenationMain.EXIT_FAILURE;
+    }
+
+    /** Copies a root into a network. A snapshot gets its name there, unless another snapshot has it. */
+    private FetchResult publish(final ReplicaFetch fetch, final Digest root, final DistributedCAM store) {
+        final FetchResult result = fetch.follow(root, null);
+        if (result.isComplete()) {
+            try (Arena arena = Arena.ofConfined()) {
+                final long digest = StoredPath.write(root, arena);
+                final List<Snapshot> found =
+                        new Snapshots(store, () -> List.of(root), kernels(), DigestAlgorithm.BLAKE3).list();
+                final String name = found.isEmpty() ? null : found.getFirst().name();
+                final boolean isPinned = name == null
+                        ? store.pin(digest)
+                        : root.equals(store.names().orElseThrow().get(name)) || store.pinSnapshot(digest, name, false);
+                if (!isPinned) {
+                    throw new CommandFailure(root + ": a frame is missing. Try again");
+                }
+            }
+        }
+        return result;
     }
 
     private void report(

@@ -81,11 +81,9 @@ final class StorePutCommand extends SingleStoreCommand {
             if (!store.pin(root)) {
                 throw new CommandFailure(stored.root() + ": a frame is missing. Try again");
             }
-            return report(
-                    stored,
-                    startNs,
-                    Map.of("frames_durable", store.frameCount()),
-                    Amount.frames(store.frameCount()) + (wasPinned ? " as before" : ", durable"));
+            final Map<String, Object> fields = new LinkedHashMap<>();
+            final String text = NetworkUpload.report(store, fields);
+            return report(stored, startNs, fields, (wasPinned ? "same root, " : "") + text);
         }
     }
 

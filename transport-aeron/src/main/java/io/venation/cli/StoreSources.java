@@ -4,6 +4,8 @@ import io.aeron.exceptions.AeronException;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
 import io.venation.file.SourcePaths;
+import io.venation.frame.LatticeFrame;
+import io.venation.host.DistributedCAM;
 import io.venation.peer.StoreClient;
 import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
@@ -52,15 +54,17 @@ final class StoreSources implements AutoCloseable {
      * Represents an open store.
      *
      * @param name       the name as the user typed it.
-     * @param frames     reads frames; a {@link StoreClient} for a peer, a {@code StoreView} for a directory.
+     * @param frames     reads frames; a {@link StoreClient} for a peer, a {@code StoreView} for a directory or a network.
      * @param suite      suite of the store.
      */
     record Source(String name, FrameSource frames, Suite suite) {
-        /** Returns the number of frames in the store. For a peer, this takes a round trip. */
-        long frameCount() {
-            return frames instanceof final StoreClient peer
-                    ? peer.position().frameCount()
-                    : ((StoreReader) frames).frameCount();
+        /** Returns the length of all frames in the store; −1 for a network. For a peer, this takes a round trip. */
+        long length() {
+            return switch (frames) {
+                case final StoreClient peer -> peer.position().frameCount() * LatticeFrame.LENGTH;
+                case final StoreReader reader -> reader.frameCount() * LatticeFrame.LENGTH;
+                default -> -1;
+            };
         }
 
         /** Returns the current roots. */
@@ -95,6 +99,11 @@ final class StoreSources implements AutoCloseable {
         final Suite suite = StoreOpener.suite(directory);
         final StoreReader reader = command.stores().reader(directory);
         return opened(new Source(name, reader, suite));
+    }
+
+    /** Adds the store of a network. {@link #close} closes it. */
+    Source add(final String name, final DistributedCAM store) {
+        return opened(new Source(name, store, Suite.DEFAULT));
     }
 
     private Source opened(final Source source) {
@@ -144,7 +153,7 @@ final class StoreSources implements AutoCloseable {
     /** Rejects a target that overlaps a source or uses another hash function for its digests. */
     void requireFit(final Path target, final Suite suite) throws IOException {
         for (final Source source : sources) {
-            if (!(source.frames() instanceof StoreClient)) {
+            if (source.frames() instanceof StoreReader) {
                 SourcePaths.requireApart(SourcePaths.existing(RawText.path(source.name())), SourcePaths.target(target));
             }
             requireSame(target, suite, source.name(), source.suite());

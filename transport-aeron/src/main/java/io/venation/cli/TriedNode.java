@@ -176,15 +176,7 @@ final class TriedNode implements AutoCloseable {
 
     /** Opens the store of the network through this node. Any thread. */
     DistributedCAM store() throws IOException {
-        return store(keys());
-    }
-
-    /** Opens only the frames on the disk of this node: another node gets no others from it. */
-    DistributedCAM disk(final TriedNode reader) throws IOException {
-        return store(reader.keys());
-    }
-
-    private DistributedCAM store(final KeyDirectory keys) throws IOException {
+        final KeyDirectory keys = keys();
         final TrustedNode node = TrustedNode.unnamed(directory.keys().key().id(), List.of(), "");
         keys.trustMembers(() -> List.of(node));
         return DistributedCAM.connect(listen, node.name(), keys);

@@ -1,5 +1,6 @@
 package io.venation.host;
 
+import io.venation.cam.DeduplicationNetwork.Result.Stored;
 import io.venation.cam.SnapshotNames;
 import io.venation.cam.StoreCommand;
 import io.venation.cam.StoreLedger;
@@ -88,7 +89,7 @@ public final class DistributedCAM implements RootedStore {
         return new DistributedCAM(new RemoteStore(address, node, keys), true, OwnUpload.KNOWN_LIMIT);
     }
 
-    /** Creates a store for frames without a root. The sweep after the next one frees them. */
+    /** Creates a store for the marks of a sweep. The sweep after the next one frees them. */
     static DistributedCAM ofSweep(final StoreAccess access, final long sweep) {
         final DistributedCAM store = new DistributedCAM(access);
         store.upload.begin(sweep);
@@ -397,6 +398,27 @@ public final class DistributedCAM implements RootedStore {
     @Override
     public long frameCount() {
         return upload.frameCount();
+    }
+
+    /** Returns how many frames the nodes have requested, because they lacked them. The objects of {@link VenationNode#cam} share this count. */
+    public long sentCount() {
+        return access.sentCount();
+    }
+
+    /** Returns the fewest copies that the holders have confirmed for a put of this object. It is empty before the end of the first put. */
+    public Optional<Stored> copies() {
+        return upload.copies();
+    }
+
+    /**
+     * Ends the uploads that another object could not end, because its connection was lost. Otherwise they stay open for a day, and sweeps
+     * free no frame that anybody has stored since their start.
+     *
+     * @param lost is closed, and no other thread uses it.
+     * @throws IOException if this connection fails too. Call this method again with the next one.
+     */
+    public void endUploads(final DistributedCAM lost) throws IOException {
+        lost.upload.endAll(access);
     }
 
     /** Ends an upload without a root. */

@@ -1,7 +1,7 @@
 package io.venation.host;
 
 import io.venation.codec.node.FrameListDecoder;
-import io.venation.codec.node.FrameReadDecoder;
+import io.venation.codec.node.FramesReadDecoder;
 import io.venation.codec.node.ListFramesEncoder;
 import io.venation.codec.node.MessageHeaderDecoder;
 import io.venation.codec.node.ReadFramesDecoder;
@@ -195,7 +195,7 @@ final class ExtraCopies implements ConnectionHandler, AutoCloseable {
         if (!requested.remove(wanted)) {
             return;
         }
-        if (bytes.length == LatticeFrame.LENGTH && Digest.of(bytes).equals(wanted)) {
+        if (bytes != null) {
             OffHeap.put(frame, bytes, 0, bytes.length);
             disk.put(frame, LatticeFrame.LENGTH, 1, digest);
             held.add(wanted);
@@ -211,7 +211,7 @@ final class ExtraCopies implements ConnectionHandler, AutoCloseable {
                 found = new byte[LatticeFrame.LENGTH];
                 OffHeap.get(frame, found, 0, found.length);
             }
-            FrameMessages.send(output, wanted, found);
+            FrameAnswer.send(output, List.of(new FrameAnswer(wanted, found)));
         }
     }
 
@@ -245,11 +245,12 @@ final class ExtraCopies implements ConnectionHandler, AutoCloseable {
                         FrameMessages.digests(answer.digestsLength(), GuestAdmission.LIST_LIMIT, answer::getDigests);
                 inbox.add(this, length, () -> useDisk(() -> onList(frames)));
             }
-            case FrameReadDecoder.TEMPLATE_ID -> {
-                final FrameReadDecoder answer = new FrameReadDecoder().wrapAndApplyHeader(message, 0, header);
-                final Digest wanted = NodeClient.digest(answer::getDigest);
-                final byte[] bytes = FrameMessages.frame(answer);
-                inbox.add(this, length, () -> useDisk(() -> onFrame(wanted, bytes)));
+            case FramesReadDecoder.TEMPLATE_ID -> {
+                final List<FrameAnswer> answers = FrameAnswer.verified(message, length);
+                inbox.add(
+                        this,
+                        length,
+                        () -> useDisk(() -> answers.forEach(answer -> onFrame(answer.digest(), answer.frame()))));
             }
             case ReadFramesDecoder.TEMPLATE_ID -> {
                 final ReadFramesDecoder request = new ReadFramesDecoder().wrapAndApplyHeader(message, 0, header);

@@ -46,13 +46,14 @@ final class FrameChecks {
     /**
      * Asks another node.
      *
-     * @param frames 1 to {@value #REQUEST_LIMIT}.
-     * @param then   receives the answer as in {@link StoreAccess#check}.
+     * @param isQuick as in {@link StoreAccess#check}.
+     * @param frames  1 to {@value #REQUEST_LIMIT}.
+     * @param then    receives the result of that method.
      */
-    void ask(final Digest node, final List<Digest> frames, final Consumer<Long> then) {
+    void ask(final Digest node, final boolean isQuick, final List<Digest> frames, final Consumer<Long> then) {
         final Request request = new Request(node, requestCount++);
         waiting.put(request, then);
-        output.accept(node, encode(request.id, node, frames));
+        output.accept(node, encode(request.id, node, isQuick, frames));
         thread.after(SILENCE_MS, () -> finish(request, null));
     }
 
@@ -68,12 +69,13 @@ final class FrameChecks {
         }
     }
 
-    static byte[] encode(final long id, final Digest node, final List<Digest> frames) {
+    static byte[] encode(final long id, final Digest node, final boolean isQuick, final List<Digest> frames) {
         final byte[] receiver = FrameMessages.encode(List.of(node));
         final byte[] digests = FrameMessages.encode(frames);
         return Requests.encode((buffer, header) -> new CheckFramesEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .id(id)
+                .isQuick(isQuick ? BooleanType.T : BooleanType.F)
                 .putNode(receiver, 0, DIGEST_LENGTH)
                 .putDigests(digests, 0, digests.length));
     }

@@ -29,6 +29,11 @@ final class FrameCopies {
         return count;
     }
 
+    /** Returns how many frames are on their way. */
+    int waitingCount() {
+        return waiting.size();
+    }
+
     /**
      * Copies a frame. If it is on its way from another node, waits for it, and only asks the source if it does not arrive.
      *

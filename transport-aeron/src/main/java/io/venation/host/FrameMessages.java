@@ -2,6 +2,7 @@ package io.venation.host;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.venation.cam.DeduplicationNetwork.Result.Stored;
 import io.venation.cam.ShardMap;
 import io.venation.cam.StoreCodec;
 import io.venation.codec.cam.MessageHeaderDecoder;
@@ -9,14 +10,12 @@ import io.venation.codec.node.BooleanType;
 import io.venation.codec.node.CheckFramesDecoder;
 import io.venation.codec.node.DiskUsageDecoder;
 import io.venation.codec.node.DiskUsageEncoder;
-import io.venation.codec.node.FrameReadDecoder;
-import io.venation.codec.node.FrameReadEncoder;
 import io.venation.codec.node.FramesCheckedDecoder;
 import io.venation.codec.node.FramesPutEncoder;
+import io.venation.codec.node.FramesReadDecoder;
 import io.venation.codec.node.GetDiskUsageDecoder;
 import io.venation.codec.node.PutFramesDecoder;
 import io.venation.codec.node.ReadFramesDecoder;
-import io.venation.frame.LatticeFrame;
 import io.venation.node.Message;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
@@ -29,22 +28,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.agrona.DirectBuffer;
 
-/** Decodes the messages of nodes and users about the store of the network, and answers them. Thread-safe. */
-final class FrameMessages {
-    private static final int FRAME_HEADER_LENGTH = FrameReadEncoder.BLOCK_LENGTH
-            + FrameReadEncoder.frameHeaderLength()
-            + io.venation.codec.node.MessageHeaderEncoder.ENCODED_LENGTH;
+/** Decodes the messages of nodes and users about the store of the network, and answers them. Thread-safe. A test plants a bug in a subclass. */
+class FrameMessages {
     /** Most frames that are on their way to one user. */
     private static final int ANSWER_LIMIT = 1_024;
     /** Most frames that nodes verify for one user. A {@link NetworkCheck} sends 1,024 digests to up to 7 nodes, of which some may not answer. */
@@ -59,29 +52,37 @@ final class FrameMessages {
     }
 
     /** Sends the frames of a request as soon as they are there. One virtual thread is enough, because a connection has one writer at a time. */
-    private static final class Answers {
+    private final class Answers {
         private final MessageOutput output;
         private final Semaphore room;
-        private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
-        private final AtomicInteger waitingCount = new AtomicInteger();
+        private List<FrameAnswer> waiting = new ArrayList<>();
+        private boolean isSending;
 
         Answers(final MessageOutput output, final Semaphore room) {
             this.output = output;
             this.room = room;
         }
 
-        void add(final Digest frame, final byte... bytes) {
-            waiting.add(() -> send(output, frame, bytes));
-            if (waitingCount.getAndIncrement() == 0) {
-                Thread.startVirtualThread(this::sendAll);
+        synchronized void add(final Digest frame, final byte... bytes) {
+            waiting.add(new FrameAnswer(frame, bytes));
+            if (!isSending) {
+                isSending = true;
+                thread.run(() -> Thread.startVirtualThread(this::sendAll)); // the current action can add more frames
             }
         }
 
+        private synchronized List<FrameAnswer> take() {
+            final List<FrameAnswer> taken = waiting;
+            waiting = new ArrayList<>();
+            isSending = !taken.isEmpty();
+            return taken;
+        }
+
         private void sendAll() {
-            do {
-                waiting.remove().run();
-                room.release();
-            } while (waitingCount.decrementAndGet() > 0);
+            for (List<FrameAnswer> next = take(); !next.isEmpty(); next = take()) {
+                FrameAnswer.send(output, next);
+                room.release(next.size());
+            }
         }
     }
 
@@ -141,7 +142,7 @@ final class FrameMessages {
     }
 
     private static boolean needsNoStart(final int templateId) {
-        return templateId == FrameReadDecoder.TEMPLATE_ID
+        return templateId == FramesReadDecoder.TEMPLATE_ID
                 || templateId == FramesCheckedDecoder.TEMPLATE_ID
                 || isAboutDisks(templateId);
     }
@@ -170,8 +171,7 @@ final class FrameMessages {
             final io.venation.codec.node.MessageHeaderDecoder header =
                     new io.venation.codec.node.MessageHeaderDecoder().wrap(message, 0);
             switch (header.templateId()) {
-                case FrameReadDecoder.TEMPLATE_ID ->
-                    receive(from, output, new FrameReadDecoder().wrapAndApplyHeader(message, 0, header), length);
+                case FramesReadDecoder.TEMPLATE_ID -> receive(from, output, frames(message, length), length);
                 case GetDiskUsageDecoder.TEMPLATE_ID -> inbox.add(from, length, () -> send(output, store.diskUsage()));
                 case DiskUsageDecoder.TEMPLATE_ID -> {
                     final DiskUsage usage = usage(new DiskUsageDecoder().wrapAndApplyHeader(message, 0, header));
@@ -183,10 +183,11 @@ final class FrameMessages {
                     final CheckFramesDecoder request = new CheckFramesDecoder().wrapAndApplyHeader(message, 0, header);
                     final long id = request.id();
                     final Digest node = FrameChecks.node(request);
+                    final boolean isQuick = request.isQuick() == BooleanType.T;
                     final List<Digest> wanted = FrameChecks.frames(request);
                     final Semaphore room = checkRooms.computeIfAbsent(from, key -> new Semaphore(CHECK_LIMIT));
                     if (!wanted.isEmpty() && OfferedFrames.acquire(room, wanted.size())) {
-                        store.check(node, wanted)
+                        store.check(node, isQuick, wanted)
                                 .thenAccept(missing -> Thread.startVirtualThread(() -> {
                                     FrameChecks.answer(output, id, missing);
                                     room.release(wanted.size());
@@ -207,15 +208,19 @@ final class FrameMessages {
         }
     }
 
-    /** Receives a frame that this node has requested. */
+    /** Returns the frames of a message that the cache and the disk may receive. */
+    List<FrameAnswer> frames(final DirectBuffer message, final int length) {
+        return FrameAnswer.verified(message, length);
+    }
+
+    /** Receives frames that this node has requested. */
     private void receive(
-            final Digest from, final MessageOutput output, final FrameReadDecoder answer, final int length) {
-        final Digest wanted = NodeClient.digest(answer::getDigest);
-        final byte[] frame = frame(answer);
-        final byte[] verified = Digest.of(frame).equals(wanted) ? frame : null;
+            final Digest from, final MessageOutput output, final List<FrameAnswer> answers, final int length) {
         final Runnable action = () -> {
-            transfers.onFrame(from, wanted, verified);
-            transfers.onFrame(output, wanted, verified);
+            for (final FrameAnswer answer : answers) {
+                transfers.onFrame(from, answer.digest(), answer.frame());
+                transfers.onFrame(output, answer.digest(), answer.frame());
+            }
         };
         inbox.add(output, length, action); // it has space for all requested frames
     }
@@ -240,12 +245,16 @@ final class FrameMessages {
     private void put(final MessageOutput output, final PutFramesDecoder put, final int length) {
         final long id = put.id();
         final long sweep = put.sweep();
+        final boolean isMarks = put.isMarks() == BooleanType.T;
         final List<Digest> frames = digests(put.digestsLength(), StoreAccess.PUT_LIMIT, put::getDigests);
         if (sweep >= 1 && !frames.isEmpty()) { // otherwise it is of a faulty client
-            final CompletableFuture<Void> result = new CompletableFuture<>();
-            result.whenComplete((done, error) -> send(output, id, error));
+            final CompletableFuture<Stored> result = new CompletableFuture<>();
+            result.whenComplete((stored, error) -> send(output, id, stored, error));
             final Set<Digest> offered = Set.copyOf(frames);
-            inbox.add(output, length, () -> uploads.put(new Uploader(output, transfers), sweep, offered, result));
+            inbox.add(
+                    output,
+                    length,
+                    () -> uploads.put(new Uploader(output, transfers), sweep, isMarks, offered, result));
         }
     }
 
@@ -285,13 +294,6 @@ final class FrameMessages {
                         .putReadCounts(reads, 0, reads.length)));
     }
 
-    /** Returns the frame in an answer, or nothing. */
-    static byte[] frame(final FrameReadDecoder answer) {
-        final byte[] frame = new byte[answer.frameLength() == LatticeFrame.LENGTH ? LatticeFrame.LENGTH : 0];
-        answer.getFrame(frame, 0, frame.length);
-        return frame;
-    }
-
     /** Returns digests one after the other, 32 bytes each. */
     static byte[] encode(final Collection<Digest> frames) {
         final byte[] digests = new byte[frames.size() * ReceiptLayout.DIGEST_LENGTH];
@@ -316,26 +318,15 @@ final class FrameMessages {
         return wanted;
     }
 
-    /** Sends a frame, or the message that it is missing. */
-    static void send(final MessageOutput output, final Digest frame, final byte... bytes) {
-        final byte[] digest = encode(List.of(frame));
-        final byte[] found = bytes == null ? new byte[0] : bytes;
-        Requests.send(
-                output,
-                FRAME_HEADER_LENGTH + found.length,
-                (to, header) -> new FrameReadEncoder()
-                        .wrapAndApplyHeader(to, 0, header)
-                        .putDigest(digest, 0, digest.length)
-                        .putFrame(found, 0, found.length));
-    }
-
-    private static void send(final MessageOutput output, final long id, final Throwable error) {
+    private static void send(final MessageOutput output, final long id, final Stored stored, final Throwable error) {
         final byte[] problem = error == null ? new byte[0] : error.getMessage().getBytes(UTF_8);
         Thread.startVirtualThread(() -> Requests.send(
                 output,
                 (to, header) -> new FramesPutEncoder()
                         .wrapAndApplyHeader(to, 0, header)
                         .id(id)
+                        .copies((short) (stored == null ? 0 : stored.copies()))
+                        .holders((short) (stored == null ? 0 : stored.holders()))
                         .putProblem(problem, 0, problem.length)));
     }
 }

@@ -50,7 +50,7 @@ final class FrameRestore {
         final List<Digest> holders = store.holders(frame);
         final List<CompletableFuture<Long>> answers = holders.stream()
                 .filter(holder -> !holder.equals(owner.id().digest()) && owner.addressOf(holder) != null)
-                .map(holder -> store.check(holder, List.of(frame)))
+                .map(holder -> store.check(holder, false, List.of(frame)))
                 .toList();
         CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenRun(() -> thread.run(() -> {

@@ -1,6 +1,8 @@
 package io.venation.host;
 
 import io.venation.cam.DeduplicationNetwork.Result;
+import io.venation.cam.DeduplicationNetwork.Result.Stored;
+import io.venation.cam.ShardMap;
 import io.venation.cam.StoreNode;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
@@ -25,11 +27,11 @@ import java.util.stream.Collectors;
  * thread, that of the {@link NetworkStore}.
  */
 final class FrameUploads {
-    /** Most frames in a put. */
+    /** Frames that fill a put. */
     private static final int PUT_LENGTH = 256;
     /** Most puts of a user at a time. Some are on their way while the holders write the others. */
     private static final int PUT_COUNT = 8;
-    /** Most frames in a put while the holders have all frames already. Then they only sign, and few signatures take less time. */
+    /** Frames that fill a put while the holders have all frames already. Then they only sign, and few signatures take less time. */
     private static final int KNOWN_LENGTH = 1_024;
     /** Most of these puts at a time. While they are on their way, the frames for the next ones arrive. */
     private static final int KNOWN_COUNT = 2;
@@ -37,6 +39,12 @@ final class FrameUploads {
     private static final int OFFERED_LIMIT = 1 << 18;
     /** The frames of a user are on their way as long as nodes get some of them in this time. */
     private static final long ACTIVE_NS = TimeUnit.SECONDS.toNanos(5);
+    /** A long upload waits this time for more frames, unless they fill a put. Each put costs a signature and a force at each holder. */
+    private static final long GATHER_MS = 50;
+
+    /** Most holders that need a frame: all of a shard, and a joining one. Further requests come from holders that cannot store it. */
+    private static final int REQUEST_LIMIT = ShardMap.COPY_LIMIT + 1;
+
     /** Frames that stay in memory: several holders need them, and users read some frames often. */
     private static final int RECENT_LIMIT = 4_096;
 
@@ -47,22 +55,36 @@ final class FrameUploads {
     }
 
     /** Frames that a user has offered. */
-    private record Upload(long sweep, Set<Digest> frames, CompletableFuture<Void> result) {}
+    private record Upload(long sweep, boolean isMarks, Set<Digest> frames, CompletableFuture<Stored> result) {}
 
     /** The uploads of a user. */
     private static final class Uploads {
         private final Queue<Upload> waiting = new ArrayDeque<>();
         private int frameCount;
         private int putCount;
+
+        /** Frames in {@link #waiting}. */
+        private int waitingCount;
+
+        /** Frames of all puts so far. */
+        private long startedCount;
+
+        /** Whether a timer will start the next put. */
+        private boolean isGathering;
         /** When another node, or this one, has last got a frame of the user. */
         private long activeNs = System.nanoTime() - ACTIVE_NS;
+    }
+
+    /** A frame that users offer now. */
+    private static final class Offered {
+        private final List<User> users = new ArrayList<>(1);
+        private int requestCount;
     }
 
     private final NodeThread thread;
     private final Supplier<StoreNode> node;
     private final Map<User, Uploads> uploads = new HashMap<>();
-    /** By frame: the users that offer it now. */
-    private final Map<Digest, List<User>> offered = new HashMap<>();
+    private final Map<Digest, Offered> offered = new HashMap<>();
     /** Frames of all uploads. Several can contain the same one. */
     private int frameCount;
     /** Whether the holders had all frames of the last put. The next ones are probably from the same directory. */
@@ -92,9 +114,17 @@ final class FrameUploads {
     byte[] get(final Digest frame) {
         final byte[] known = recent.get(frame);
         if (known != null) {
-            offered.getOrDefault(frame, List.of()).forEach(user -> uploads.get(user).activeNs = System.nanoTime());
+            onProgress(frame);
         }
         return known;
+    }
+
+    /** Notes that a node gets a frame. A holder whose writes fail requests it again and again, so only the first requests count. */
+    private void onProgress(final Digest frame) {
+        final Offered offer = offered.get(frame);
+        if (offer != null && offer.requestCount++ < REQUEST_LIMIT) {
+            offer.users.forEach(user -> uploads.get(user).activeNs = System.nanoTime());
+        }
     }
 
     /** Keeps a frame in memory for some time. */
@@ -104,18 +134,18 @@ final class FrameUploads {
 
     /** Requests a frame from all users that offer it, because some may not answer. The receiver gets null if none of them does. */
     void fetch(final Digest frame, final Consumer<byte[]> then) {
-        final Set<User> users = Set.copyOf(offered.getOrDefault(frame, List.of()));
-        if (users.isEmpty()) {
+        final Offered offer = offered.get(frame);
+        if (offer == null) {
             then.accept(null);
             return;
         }
+        final Set<User> users = Set.copyOf(offer.users);
         final int[] left = {users.size()}; // 0 as soon as the receiver has its answer
         for (final User user : users) {
-            final Uploads own = uploads.get(user);
             user.fetch(frame, bytes -> {
                 if (bytes != null) {
                     keep(frame, bytes);
-                    own.activeNs = System.nanoTime();
+                    onProgress(frame);
                 }
                 if (left[0] > 0 && (bytes != null || --left[0] == 0)) {
                     left[0] = 0;
@@ -126,8 +156,13 @@ final class FrameUploads {
     }
 
     /** Stores frames of a user, and completes the result: see {@link StoreAccess#put}. Any thread. */
-    void put(final User user, final long sweep, final Set<Digest> frames, final CompletableFuture<Void> result) {
-        final Upload upload = new Upload(sweep, frames, result);
+    void put(
+            final User user,
+            final long sweep,
+            final boolean isMarks,
+            final Set<Digest> frames,
+            final CompletableFuture<Stored> result) {
+        final Upload upload = new Upload(sweep, isMarks, frames, result);
         final long startNs = System.nanoTime();
         thread.run(() -> {
             final Uploads own = uploads.getOrDefault(user, new Uploads());
@@ -139,7 +174,8 @@ final class FrameUploads {
             uploads.put(user, own);
             own.frameCount += frames.size();
             frameCount += frames.size();
-            frames.forEach(frame -> offered.computeIfAbsent(frame, key -> new ArrayList<>(1))
+            frames.forEach(frame -> offered.computeIfAbsent(frame, key -> new Offered())
+                    .users
                     .add(user)); // others can read them at once
             add(user, upload, startNs);
         });
@@ -150,51 +186,93 @@ final class FrameUploads {
         if (upload.sweep <= node.get().sweepNumber()) {
             final Uploads own = uploads.get(user);
             own.waiting.add(upload);
+            own.waitingCount += upload.frames.size();
             startPuts(user, own);
         } else if (System.nanoTime() - startNs < NetworkStore.START_NS) {
             thread.after(NetworkStore.READ_MS, () -> add(user, upload, startNs));
         } else {
-            finish(user, upload, new IOException("the node does not know the upload. Try again"));
+            forget(user, upload);
+            upload.result.completeExceptionally(new IOException("the node does not know the upload. Try again"));
         }
     }
 
+    /** Starts the next puts. The first frames of a user never wait, so that a small file has a short delay. */
     private void startPuts(final User user, final Uploads own) {
-        final int length = isKnown ? KNOWN_LENGTH : PUT_LENGTH;
         while (own.putCount < (isKnown ? KNOWN_COUNT : PUT_COUNT) && !own.waiting.isEmpty()) {
-            final long sweep = own.waiting.element().sweep;
-            final List<Upload> batch = new ArrayList<>();
-            final Set<Digest> frames = new HashSet<>();
-            while (!own.waiting.isEmpty()
-                    && own.waiting.element().sweep == sweep
-                    && frames.size() + StoreAccess.PUT_LIMIT <= length) {
-                final Upload upload = own.waiting.remove();
-                frames.addAll(upload.frames);
-                batch.add(upload);
+            if (own.startedCount >= StoreAccess.PUT_LIMIT && own.waitingCount < putLength()) {
+                gather(user, own);
+                return;
             }
-            own.putCount++;
-            put(user, own, batch, List.copyOf(frames));
+            startPut(user, own);
         }
+    }
+
+    private int putLength() {
+        return isKnown ? KNOWN_LENGTH : PUT_LENGTH;
+    }
+
+    /** Starts a put later, unless a full one starts before. */
+    private void gather(final User user, final Uploads own) {
+        if (!own.isGathering) {
+            own.isGathering = true;
+            final long startedCount = own.startedCount;
+            thread.after(GATHER_MS, () -> {
+                own.isGathering = false;
+                if (own.startedCount == startedCount) {
+                    startPut(user, own);
+                }
+                startPuts(user, own);
+            });
+        }
+    }
+
+    private void startPut(final User user, final Uploads own) {
+        final Upload first = own.waiting.element();
+        final List<Upload> batch = new ArrayList<>();
+        final Set<Digest> frames = new HashSet<>();
+        while (!own.waiting.isEmpty()
+                && own.waiting.element().sweep == first.sweep
+                && own.waiting.element().isMarks == first.isMarks
+                && frames.size() < putLength()) {
+            final Upload upload = own.waiting.remove();
+            own.waitingCount -= upload.frames.size();
+            own.startedCount += upload.frames.size();
+            frames.addAll(upload.frames);
+            batch.add(upload);
+        }
+        own.putCount++;
+        put(user, own, batch, List.copyOf(frames));
     }
 
     /** Puts frames. If some are still on their way when the time is up, puts them again: the holders keep those that have arrived. */
     private void put(final User user, final Uploads own, final List<Upload> batch, final List<Digest> frames) {
-        node.get().puts().put(batch.getFirst().sweep, frames, result -> {
+        node.get().puts().put(batch.getFirst().sweep, batch.getFirst().isMarks, frames, result -> {
             if (result instanceof Result.Failed && System.nanoTime() - own.activeNs < ACTIVE_NS) {
                 put(user, own, batch, frames);
                 return;
             }
             own.putCount--;
             isKnown = result instanceof Result.Duplicate;
-            final IOException problem = problem(result);
-            batch.forEach(upload -> finish(user, upload, problem));
+            for (final Upload upload : batch) {
+                forget(user, upload);
+                switch (result) {
+                    case final Stored stored -> upload.result.complete(stored);
+                    case final Result.Duplicate _ -> upload.result.complete(majority(frames.getFirst()));
+                    case final Result.Failed failed -> upload.result.completeExceptionally(problem(failed));
+                }
+            }
             startPuts(user, own);
         });
     }
 
-    /** Ends an upload. The problem is null if its frames are durable. */
-    private void finish(final User user, final Upload upload, final IOException problem) {
+    private Stored majority(final Digest frame) {
+        final int holderCount = node.get().holders(frame).size();
+        return new Stored(holderCount / 2 + 1, holderCount);
+    }
+
+    private void forget(final User user, final Upload upload) {
         for (final Digest frame : upload.frames) {
-            final List<User> users = offered.get(frame);
+            final List<User> users = offered.get(frame).users;
             users.remove(user);
             if (users.isEmpty()) {
                 offered.remove(frame);
@@ -206,22 +284,15 @@ final class FrameUploads {
         if (own.frameCount == 0) {
             uploads.remove(user);
         }
-        if (problem == null) {
-            upload.result.complete(null);
-        } else {
-            upload.result.completeExceptionally(problem);
-        }
     }
 
-    private static IOException problem(final Result result) {
-        return result instanceof final Result.Failed failed
-                ? new IOException(
-                        failed.silent().isEmpty()
-                                ? "the node does not know yet which nodes store frames. Try again"
-                                : "too few nodes have stored the frames. Check that these nodes run with --store, and have free disk space: "
-                                        + failed.silent().stream()
-                                                .map(silent -> NodeId.of(silent).toString())
-                                                .collect(Collectors.joining(", ")))
-                : null;
+    private static IOException problem(final Result.Failed failed) {
+        return new IOException(
+                failed.silent().isEmpty()
+                        ? "the node does not know yet which nodes store frames. Try again"
+                        : "too few nodes have stored the frames. Check that these nodes run with --store, and have free disk space: "
+                                + failed.silent().stream()
+                                        .map(silent -> NodeId.of(silent).toString())
+                                        .collect(Collectors.joining(", ")));
     }
 }

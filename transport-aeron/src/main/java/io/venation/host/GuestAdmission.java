@@ -2,7 +2,7 @@ package io.venation.host;
 
 import io.venation.codec.node.AdmittedEncoder;
 import io.venation.codec.node.FrameListEncoder;
-import io.venation.codec.node.FrameReadDecoder;
+import io.venation.codec.node.FramesReadDecoder;
 import io.venation.codec.node.GetFrameDecoder;
 import io.venation.codec.node.GetStateDecoder;
 import io.venation.codec.node.GetWorkDecoder;
@@ -204,9 +204,8 @@ final class GuestAdmission {
                 final ListFramesDecoder request = new ListFramesDecoder().wrapAndApplyHeader(message, 0, header);
                 sendList(from.digest(), output, NodeClient.digest(request::getAfter));
             }
-            case FrameReadDecoder.TEMPLATE_ID -> {
-                final FrameReadDecoder copy = new FrameReadDecoder().wrapAndApplyHeader(message, 0, header);
-                if (!requested.contains(NodeClient.digest(copy::getDigest))) {
+            case FramesReadDecoder.TEMPLATE_ID -> {
+                if (!requested.containsAll(FrameAnswer.digests(message))) {
                     throw new IOException("a guest has sent a frame that this node has not requested");
                 }
                 store.messages().receive(from.digest(), output, message, length);
@@ -272,7 +271,9 @@ final class GuestAdmission {
             return;
         }
         final BlockingQueue<Runnable> answers = new LinkedBlockingQueue<>();
-        store.read(frames, (frame, bytes) -> answers.add(() -> FrameMessages.send(output, frame, bytes)));
+        store.read(
+                frames,
+                (frame, bytes) -> answers.add(() -> FrameAnswer.send(output, List.of(new FrameAnswer(frame, bytes)))));
         for (int i = 0; i < frames.size(); i++) {
             final Runnable answer;
             try {

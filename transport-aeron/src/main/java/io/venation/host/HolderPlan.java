@@ -75,10 +75,10 @@ final class HolderPlan {
         tellCapacity();
         final long nowNs = System.nanoTime();
         for (final Digest each : capacities.keySet()) {
-            if (isRunning(each)) {
-                goneNs.remove(each);
-            } else {
+            if (!isRunning(each)) {
                 goneNs.putIfAbsent(each, nowNs);
+            } else if (goneNs.remove(each) != null) {
+                node.onReturn(each);
             }
         }
         final Digest planner = capacities.keySet().stream()

@@ -1,5 +1,7 @@
 package io.venation.host;
 
+import io.venation.cam.FrameHost;
+import io.venation.cam.SlotDigests;
 import io.venation.frame.LatticeCoordinates;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
@@ -12,17 +14,16 @@ import io.venation.store.MappedFrameStore;
 import io.venation.store.Scrub;
 import io.venation.store.StoreListener;
 import io.venation.store.StoreOptions;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -47,6 +48,16 @@ final class KeptFrames implements AutoCloseable {
     /** Frames that are written together. One after the other, they would take twice as long. */
     private static final int BATCH_COUNT = 32;
 
+    /** Space that frames leave for the ledger of the node, which can be on the same disk. On small disks, an eighth of their size. */
+    private static final long RESERVE_BYTES = 256 << 20;
+
+    /** Frames leave this part of their own length for the marks of sweeps. Each sweep needs 32 bytes for a frame, about 1/384. */
+    private static final int MARKS_DIVISOR = 100;
+
+    /** The frames that a sweep frees in this time share one force. */
+    private static final long RELEASE_MS = 1_000;
+
+    private final File directory;
     private final NodeThread thread;
     private final Consumer<String> problems;
     private final DamagedFrames damaged;
@@ -73,10 +84,12 @@ final class KeptFrames implements AutoCloseable {
             Thread.ofPlatform().daemon().name("force").factory());
     /** Whether a force runs or is about to start. */
     private boolean isForcing;
-    /** By slot: the frames in the store. Complete if their number is {@link #listedCount}. */
-    private Map<Integer, List<Digest>> listed = new HashMap<>();
+    /** The frames in the store, or null. Use {@link #listed()}, because a put that has failed can have added some. */
+    private SlotDigests listed;
 
-    private long listedCount = -1;
+    /** Whether {@link #release} is about to run. */
+    private boolean isReleasing;
+
     private Scrub scrub;
 
     /**
@@ -94,6 +107,7 @@ final class KeptFrames implements AutoCloseable {
             final Consumer<Digest> onDamaged,
             final Consumer<String> problems)
             throws IOException {
+        this.directory = directory.toFile();
         this.thread = thread;
         this.problems = problems;
         this.damaged = damaged;
@@ -112,6 +126,9 @@ final class KeptFrames implements AutoCloseable {
     private void lose(final Digest frame) {
         unforced.remove(frame); // otherwise the next force would seem to replace it
         forcing.remove(frame);
+        if (listed != null) {
+            listed.removeAll(Set.of(frame));
+        }
         damaged.add(frame);
         thread.run(() -> onDamaged.accept(frame));
     }
@@ -119,6 +136,23 @@ final class KeptFrames implements AutoCloseable {
     /** Returns the number of frames. */
     long count() {
         return disk.frameCount();
+    }
+
+    /** Returns whether the store refuses all writes until the next start. */
+    boolean hasFailed() {
+        return disk.hasFailed();
+    }
+
+    /** Returns the free space without the reserve for the ledger and for sweeps. It is negative if a part of the reserve is in use. */
+    long roomBytes() {
+        return directory.getUsableSpace()
+                - Math.min(RESERVE_BYTES, directory.getTotalSpace() / 8)
+                - count() * LatticeFrame.LENGTH / MARKS_DIVISOR;
+    }
+
+    /** Returns whether more frames fit on the disk. */
+    boolean hasRoom(final int count) {
+        return !hasFailed() && roomBytes() >= (long) (count + waiting.size()) * LatticeFrame.LENGTH;
     }
 
     /** Returns a verified copy of a frame, or null. */
@@ -151,12 +185,13 @@ final class KeptFrames implements AutoCloseable {
         }
     }
 
-    /** Reads and verifies frames. Returns the missing and the damaged ones, one bit for each frame. */
-    long missing(final List<Digest> frames) {
+    /** Implements {@link StoreAccess#check} for this node. */
+    long missing(final boolean isQuick, final List<Digest> frames) {
         writeBatch();
         long missing = 0;
         for (int i = 0; i < frames.size(); i++) {
-            missing |= copy(frames.get(i)) ? 0 : 1L << i;
+            final Digest frame = frames.get(i);
+            missing |= (isQuick ? contains(frame) || isWritten(frame) : copy(frame)) ? 0 : 1L << i;
         }
         return missing;
     }
@@ -172,14 +207,14 @@ final class KeptFrames implements AutoCloseable {
         return waiting.contains(frame) || unforced.contains(frame) || forcing.contains(frame);
     }
 
-    /** Returns the frames in some slots, in ascending order. */
+    /** Implements {@link FrameHost#frames}. */
     List<Digest> frames(final IntPredicate slots) {
-        listAll();
-        return listed.entrySet().stream()
-                .filter(slot -> slots.test(slot.getKey()))
-                .flatMap(slot -> slot.getValue().stream())
-                .sorted()
-                .toList();
+        return listed().frames(slots);
+    }
+
+    /** Implements {@link FrameHost#sum}. */
+    Digest sum(final IntPredicate slots) {
+        return listed().sum(slots);
     }
 
     /**
@@ -218,23 +253,18 @@ final class KeptFrames implements AutoCloseable {
 
     /** Returns the number of frames in each slot. */
     int[] slotCounts() {
-        listAll();
-        final int[] counts = new int[LatticeFrame.LENGTH];
-        listed.forEach((slot, frames) -> counts[slot] = frames.size());
-        return counts;
+        return listed().slotCounts();
     }
 
-    private void listAll() {
+    private SlotDigests listed() {
         writeBatch();
-        if (listedCount != disk.frameCount()) {
-            listed = new HashMap<>();
-            disk.forEach((address, receipt, frame) -> list(Digest.read(address)));
-            listedCount = disk.frameCount();
+        if (listed == null || listed.count() != disk.frameCount()) {
+            listed = null; // the next call can fail
+            final SlotDigests all = new SlotDigests();
+            disk.forEach((address, receipt, frame) -> all.add(Digest.read(address)));
+            listed = all;
         }
-    }
-
-    private void list(final Digest frame) {
-        listed.computeIfAbsent(frame.placementSlot(), key -> new ArrayList<>()).add(frame);
+        return listed;
     }
 
     /** Writes a frame to the store, by the next {@link #force} at the latest. If the disk is full, the frame is missing there. */
@@ -260,8 +290,9 @@ final class KeptFrames implements AutoCloseable {
             for (final Digest frame : waiting) {
                 if ((added & 1) != 0) {
                     unforced.add(frame);
-                    list(frame);
-                    listedCount++;
+                    if (listed != null) {
+                        listed.add(frame);
+                    }
                 }
                 added >>>= 1;
             }
@@ -322,11 +353,20 @@ final class KeptFrames implements AutoCloseable {
             damaged.remove(frame);
             unforced.remove(frame);
             forcing.remove(frame);
-            final List<Digest> known = listed.get(frame.placementSlot());
-            if (known != null && known.remove(frame)) {
-                listedCount--;
-            }
         }
+        if (listed != null) {
+            listed.removeAll(frames);
+        }
+        if (!frames.isEmpty() && !isReleasing) {
+            isReleasing = true;
+            thread.after(RELEASE_MS, this::release);
+        }
+    }
+
+    /** Gives the space of the freed frames back to the file system, so that {@link #roomBytes} contains it. */
+    private void release() {
+        isReleasing = false;
+        disk.releaseSpace();
     }
 
     /**

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -85,8 +84,8 @@ public final class NetworkCheck {
     private final Map<Digest, FrameFault> faults = new HashMap<>();
 
     private Set<Digest> roots = Set.of();
-    /** Whether the roots are those of the caller, and not those of the ledger. */
-    private boolean hasOwnRoots;
+    /** Whether the caller is {@link #lookUp}. The roots are then its frames, and not those of the ledger. */
+    private boolean isLookUp;
 
     private State state;
     /** The state at the start of the current pass. */
@@ -142,10 +141,10 @@ public final class NetworkCheck {
         }
     }
 
-    /** Verifies only some frames. The listener gets each of them as its own root. */
-    void run(final Collection<Digest> frames) throws IOException {
-        hasOwnRoots = true;
-        roots = Set.copyOf(frames);
+    /** Lets the holders look up some frames, without reading them. The listener gets each missing one as its own root. */
+    void lookUp(final Set<Digest> frames) throws IOException {
+        isLookUp = true;
+        roots = frames;
         readLedger();
         first = state;
         frames.forEach(frame -> add(frame, frame));
@@ -155,7 +154,7 @@ public final class NetworkCheck {
     private void readLedger() throws IOException {
         final CertifiedMap ledger = access.ledger();
         state = StoreLedger.read(ledger::get, state);
-        if (!hasOwnRoots) {
+        if (!isLookUp) {
             roots = new LinkedHashSet<>(StoreLedger.roots(ledger));
         }
     }
@@ -237,7 +236,7 @@ public final class NetworkCheck {
             for (int from = 0; from < frames.size(); from += FrameChecks.REQUEST_LIMIT) {
                 final List<Digest> part =
                         frames.subList(from, Math.min(frames.size(), from + FrameChecks.REQUEST_LIMIT));
-                parts.add(new Part(node, part, access.check(node, part)));
+                parts.add(new Part(node, part, access.check(node, isLookUp, part)));
             }
         });
         for (final Part part : parts) {

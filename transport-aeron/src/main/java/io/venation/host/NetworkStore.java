@@ -1,5 +1,6 @@
 package io.venation.host;
 
+import io.venation.cam.DeduplicationNetwork.Result.Stored;
 import io.venation.cam.FrameHost;
 import io.venation.cam.ShardMap;
 import io.venation.cam.ShardStatus;
@@ -341,6 +342,16 @@ final class NetworkStore implements FrameHost, StoreAccess {
     }
 
     @Override
+    public boolean hasRoom(final int count) {
+        return disk.hasRoom(count + copies.waitingCount());
+    }
+
+    @Override
+    public Digest sum(final IntPredicate slots) {
+        return disk.sum(slots);
+    }
+
+    @Override
     public List<Digest> frames(final IntPredicate slots) {
         return disk.frames(slots);
     }
@@ -415,12 +426,17 @@ final class NetworkStore implements FrameHost, StoreAccess {
     // ---- clients
 
     @Override
-    public CompletableFuture<Void> put(final long sweep, final Map<Digest, byte[]> frames) {
-        final CompletableFuture<Void> result = new CompletableFuture<>();
+    public CompletableFuture<Stored> put(final long sweep, final boolean isMarks, final Map<Digest, byte[]> frames) {
+        final CompletableFuture<Stored> result = new CompletableFuture<>();
         if (offered.add(frames, result)) {
-            uploads.put(user, sweep, frames.keySet(), result);
+            uploads.put(user, sweep, isMarks, frames.keySet(), result);
         }
         return result;
+    }
+
+    @Override
+    public long sentCount() {
+        return offered.sentCount();
     }
 
     @Override
@@ -497,13 +513,13 @@ final class NetworkStore implements FrameHost, StoreAccess {
     }
 
     @Override
-    public CompletableFuture<Long> check(final Digest holder, final List<Digest> frames) {
+    public CompletableFuture<Long> check(final Digest holder, final boolean isQuick, final List<Digest> frames) {
         final CompletableFuture<Long> result = new CompletableFuture<>();
         thread.run(() -> {
             if (holder.equals(self)) {
-                result.complete(disk.missing(frames));
+                result.complete(disk.missing(isQuick, frames));
             } else if (owner.isAlive(holder)) {
-                checks.ask(holder, frames, result::complete);
+                checks.ask(holder, isQuick, frames, result::complete);
             } else {
                 result.complete(null);
             }
@@ -539,6 +555,16 @@ final class NetworkStore implements FrameHost, StoreAccess {
     @Override
     public KeyDirectory keys() {
         return keys;
+    }
+
+    /** Sets how many nodes should store each frame. Reports a problem if the ledger refuses this. */
+    void setCopies(final int count) {
+        thread.run(() -> node.submit(StoreCommand.copies(count), result -> {
+            if (result == StoreLedger.REFUSED) {
+                owner.onProblem("the network has more than " + count
+                        + " copies of its frames, and cannot reduce them. Omit --copies");
+            }
+        }));
     }
 
     /** Lets others replace a node that never returns, also if a majority of the holders of a shard is lost. */

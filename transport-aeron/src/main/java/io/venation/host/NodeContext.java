@@ -1,5 +1,6 @@
 package io.venation.host;
 
+import io.venation.cam.ShardMap;
 import io.venation.guest.ProofOfWork;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.StateMachine;
@@ -9,6 +10,7 @@ import io.venation.store.RootedStore;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,6 +36,7 @@ public final class NodeContext {
     boolean admitsGuests;
     int proofBits = ProofOfWork.ZERO_BITS;
     long graceMs = TimeUnit.MINUTES.toMillis(10);
+    OptionalInt copies = OptionalInt.empty();
     long connectMs = 20_000;
     ErrorHandler errors = error -> System.getLogger("io.venation.host").log(System.Logger.Level.WARNING, "", error);
 
@@ -204,6 +207,21 @@ public final class NodeContext {
      */
     public NodeContext grace(final long durationMs) {
         graceMs = durationMs;
+        return this;
+    }
+
+    /**
+     * Sets how many nodes should store each frame. The ledger remembers this for the whole network, so one node is enough. The network
+     * can add copies at any time, but it cannot drop existing ones.
+     *
+     * @param count 1 to {@value ShardMap#COPY_LIMIT}. A new network has 3.
+     * @return this.
+     */
+    public NodeContext copies(final int count) {
+        if (count < 1 || count > ShardMap.COPY_LIMIT) {
+            throw new IllegalArgumentException("copies=" + count + ": must be from 1 to " + ShardMap.COPY_LIMIT);
+        }
+        copies = OptionalInt.of(count);
         return this;
     }
 

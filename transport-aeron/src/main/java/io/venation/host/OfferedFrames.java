@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The frames that a process offers to the network, until they are durable. Thread-safe. */
 final class OfferedFrames {
@@ -18,9 +19,10 @@ final class OfferedFrames {
 
     private final Map<Digest, Offered> frames = new ConcurrentHashMap<>();
     private final Semaphore room = new Semaphore(LIMIT);
+    private final AtomicLong sentCount = new AtomicLong();
 
     /** Keeps frames until a result is complete. Waits if there are too many. If nothing becomes free for a long time, the result fails. */
-    boolean add(final Map<Digest, byte[]> added, final CompletableFuture<Void> result) {
+    boolean add(final Map<Digest, byte[]> added, final CompletableFuture<?> result) {
         if (!acquire(room, added.size())) {
             result.completeExceptionally(
                     new IOException("the node does not answer, or the disks of the others are too slow. Try again"));
@@ -37,10 +39,19 @@ final class OfferedFrames {
         return true;
     }
 
-    /** Returns a frame, or null. */
+    /** Returns how often {@link #get} has found a frame. */
+    long sentCount() {
+        return sentCount.get();
+    }
+
+    /** Returns a frame for a node that lacks it, or null. */
     byte[] get(final Digest frame) {
         final Offered found = frames.get(frame);
-        return found == null ? null : found.bytes;
+        if (found == null) {
+            return null;
+        }
+        sentCount.incrementAndGet();
+        return found.bytes;
     }
 
     /** Waits for space. Returns false if nothing becomes free for a long time. */

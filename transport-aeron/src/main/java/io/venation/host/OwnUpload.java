@@ -1,5 +1,6 @@
 package io.venation.host;
 
+import io.venation.cam.DeduplicationNetwork.Result.Stored;
 import io.venation.cam.StoreCommand;
 import io.venation.cam.StoreLedger;
 import io.venation.frame.LatticeFrame;
@@ -12,7 +13,9 @@ import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -31,7 +34,7 @@ final class OwnUpload {
 
     /** An upload in the ledger. */
     private static final class Entry {
-        /** Ends the upload. Null for frames without a root. */
+        /** Ends the upload. Null for the marks of a sweep, which have no root. */
         private final Digest secret;
 
         private final long sweep;
@@ -61,12 +64,16 @@ final class OwnUpload {
     /** Frames to which those of the upload refer, and which it has not offered. A changed tree shares them with the old one. */
     private final Set<Digest> lacking = new HashSet<>();
 
+    /** Secrets of the uploads that can be open in the ledger. */
+    private final Set<Digest> secrets = new HashSet<>();
+
     private boolean hasForgotten;
     private boolean isAfterFailure;
     /** Null if there is none. */
     private volatile Entry current;
 
     private final AtomicLong finishedCount = new AtomicLong();
+    private final AtomicReference<Stored> fewest = new AtomicReference<>();
     private volatile long putCount;
     private long frameCount;
 
@@ -80,7 +87,7 @@ final class OwnUpload {
         this.knownLimit = knownLimit;
     }
 
-    /** Begins an upload without a root. The sweep after the next one frees its frames. */
+    /** Begins the upload of the marks of a sweep. The sweep after the next one frees its frames. */
     void begin(final long sweep) {
         current = new Entry(null, sweep);
     }
@@ -114,6 +121,7 @@ final class OwnUpload {
         if (secret != null) {
             try {
                 access.submit(StoreCommand.abort(secret));
+                secrets.remove(secret);
             } catch (final IOException e) {
                 // a sweep ends the upload a day later
             }
@@ -149,7 +157,8 @@ final class OwnUpload {
             frameCount += added.size();
             putCount++;
             final Entry upload = current;
-            access.put(upload.sweep, added).whenComplete((done, error) -> finishPut(upload, error));
+            access.put(upload.sweep, upload.secret == null, added)
+                    .whenComplete((stored, error) -> finishPut(upload, stored, error));
             if (offered.size() > knownLimit) {
                 offered.clear();
                 hasForgotten = true;
@@ -172,6 +181,7 @@ final class OwnUpload {
     private void open() {
         final Digest secret = new Digest(random.nextLong(), random.nextLong(), random.nextLong(), random.nextLong());
         final long sweep;
+        secrets.add(secret);
         try {
             sweep = access.submit(StoreCommand.open(secret));
         } catch (final IOException e) {
@@ -183,8 +193,10 @@ final class OwnUpload {
         current = new Entry(secret, sweep);
     }
 
-    private void finishPut(final Entry upload, final Throwable error) {
-        if (error != null) {
+    private void finishPut(final Entry upload, final Stored stored, final Throwable error) {
+        if (error == null) {
+            fewest.accumulateAndGet(stored, (old, next) -> old == null || next.copies() < old.copies() ? next : old);
+        } else {
             upload.failure.compareAndSet(null, error);
         }
         synchronized (finishedCount) {
@@ -235,6 +247,11 @@ final class OwnUpload {
         return finishedCount.get() >= position && (upload == null || upload.failure.get() == null) ? position : 0;
     }
 
+    /** Implements {@link DistributedCAM#copies}. */
+    Optional<Stored> copies() {
+        return Optional.ofNullable(fewest.get());
+    }
+
     /** Returns the number of frames that all uploads of this object have offered. */
     long frameCount() {
         return frameCount;
@@ -257,8 +274,17 @@ final class OwnUpload {
             current.isReported = true;
             throw e;
         }
+        secrets.remove(current.secret);
         forget();
         isAfterFailure = false;
+    }
+
+    /** Implements {@link DistributedCAM#endUploads}. */
+    void endAll(final StoreAccess other) throws IOException {
+        for (final Digest secret : List.copyOf(secrets)) {
+            other.submit(StoreCommand.abort(secret));
+            secrets.remove(secret);
+        }
     }
 
     /** Ends the upload without a root. */

@@ -2,13 +2,14 @@ package io.venation.host;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.venation.cam.DeduplicationNetwork.Result.Stored;
 import io.venation.cam.StoreCommand;
 import io.venation.cam.StoreLedger;
 import io.venation.codec.node.BooleanType;
 import io.venation.codec.node.FailureDecoder;
-import io.venation.codec.node.FrameReadDecoder;
 import io.venation.codec.node.FramesCheckedDecoder;
 import io.venation.codec.node.FramesPutDecoder;
+import io.venation.codec.node.FramesReadDecoder;
 import io.venation.codec.node.MessageHeaderDecoder;
 import io.venation.codec.node.PutFramesEncoder;
 import io.venation.codec.node.ReadFramesDecoder;
@@ -50,7 +51,7 @@ final class RemoteStore implements StoreAccess, ConnectionHandler {
     private final CompletableFuture<MessageOutput> output = new CompletableFuture<>();
 
     /** By number of the put. */
-    private final Map<Long, CompletableFuture<Void>> puts = new HashMap<>();
+    private final Map<Long, CompletableFuture<Stored>> puts = new HashMap<>();
 
     private final Map<Digest, List<Consumer<byte[]>>> reads = new HashMap<>();
     /** By number of the check. */
@@ -77,8 +78,8 @@ final class RemoteStore implements StoreAccess, ConnectionHandler {
     }
 
     @Override
-    public CompletableFuture<Void> put(final long sweep, final Map<Digest, byte[]> frames) {
-        final CompletableFuture<Void> result = new CompletableFuture<>();
+    public CompletableFuture<Stored> put(final long sweep, final boolean isMarks, final Map<Digest, byte[]> frames) {
+        final CompletableFuture<Stored> result = new CompletableFuture<>();
         if (!offered.add(frames, result)) {
             return result;
         }
@@ -92,8 +93,14 @@ final class RemoteStore implements StoreAccess, ConnectionHandler {
                 .wrapAndApplyHeader(buffer, 0, header)
                 .id(id)
                 .sweep(sweep)
+                .isMarks(isMarks ? BooleanType.T : BooleanType.F)
                 .putDigests(digests, 0, digests.length)));
         return result;
+    }
+
+    @Override
+    public long sentCount() {
+        return offered.sentCount();
     }
 
     @Override
@@ -111,14 +118,14 @@ final class RemoteStore implements StoreAccess, ConnectionHandler {
     }
 
     @Override
-    public CompletableFuture<Long> check(final Digest node, final List<Digest> frames) {
+    public CompletableFuture<Long> check(final Digest node, final boolean isQuick, final List<Digest> frames) {
         final CompletableFuture<Long> result = new CompletableFuture<>();
         final long id;
         synchronized (this) {
             id = checkCount++;
             checks.put(id, result);
         }
-        send(FrameChecks.encode(id, node, frames));
+        send(FrameChecks.encode(id, node, isQuick, frames));
         return result;
     }
 
@@ -141,7 +148,7 @@ final class RemoteStore implements StoreAccess, ConnectionHandler {
     }
 
     private void fail(final IOException cause) {
-        final List<CompletableFuture<Void>> failedPuts;
+        final List<CompletableFuture<Stored>> failedPuts;
         final List<List<Consumer<byte[]>>> failedReads;
         final List<CompletableFuture<Long>> failedChecks;
         synchronized (this) {
@@ -222,37 +229,26 @@ final class RemoteStore implements StoreAccess, ConnectionHandler {
         switch (header.templateId()) {
             case FramesPutDecoder.TEMPLATE_ID -> {
                 final FramesPutDecoder answer = new FramesPutDecoder().wrapAndApplyHeader(message, 0, header);
-                final CompletableFuture<Void> put;
+                final CompletableFuture<Stored> put;
                 synchronized (this) {
                     put = puts.remove(answer.id());
                 }
                 final byte[] problem = new byte[Math.clamp(answer.problemLength(), 0, length)];
                 answer.getProblem(problem, 0, problem.length);
                 if (put != null && problem.length == 0) {
-                    put.complete(null);
+                    put.complete(new Stored(answer.copies(), answer.holders()));
                 } else if (put != null) {
                     put.completeExceptionally(new IOException(new String(problem, UTF_8)));
                 }
             }
             case ReadFramesDecoder.TEMPLATE_ID -> {
                 final ReadFramesDecoder request = new ReadFramesDecoder().wrapAndApplyHeader(message, 0, header);
-                FrameMessages.digests(request.digestsLength(), FrameTransfers.REQUEST_LIMIT, request::getDigests)
-                        .forEach(frame ->
-                                sender.execute(() -> FrameMessages.send(output.join(), frame, offered.get(frame))));
+                final List<Digest> wanted = FrameMessages.digests(
+                        request.digestsLength(), FrameTransfers.REQUEST_LIMIT, request::getDigests);
+                sender.execute(() -> provide(wanted));
             }
-            case FrameReadDecoder.TEMPLATE_ID -> {
-                final FrameReadDecoder answer = new FrameReadDecoder().wrapAndApplyHeader(message, 0, header);
-                final Digest found = NodeClient.digest(answer::getDigest);
-                final byte[] frame = FrameMessages.frame(answer);
-                final List<Consumer<byte[]>> waiting;
-                synchronized (this) {
-                    waiting = reads.remove(found);
-                }
-                if (waiting != null) {
-                    final byte[] verified = Digest.of(frame).equals(found) ? frame : null;
-                    waiting.forEach(read -> read.accept(verified));
-                }
-            }
+            case FramesReadDecoder.TEMPLATE_ID ->
+                FrameAnswer.verified(message, length).forEach(this::onFrame);
             case FramesCheckedDecoder.TEMPLATE_ID -> {
                 final FramesCheckedDecoder answer = new FramesCheckedDecoder().wrapAndApplyHeader(message, 0, header);
                 final CompletableFuture<Long> check;
@@ -268,6 +264,24 @@ final class RemoteStore implements StoreAccess, ConnectionHandler {
             default -> {
                 // of a newer version
             }
+        }
+    }
+
+    private void provide(final List<Digest> frames) {
+        FrameAnswer.send(
+                output.join(),
+                frames.stream()
+                        .map(frame -> new FrameAnswer(frame, offered.get(frame)))
+                        .toList());
+    }
+
+    private void onFrame(final FrameAnswer answer) {
+        final List<Consumer<byte[]>> waiting;
+        synchronized (this) {
+            waiting = reads.remove(answer.digest());
+        }
+        if (waiting != null) {
+            waiting.forEach(read -> read.accept(answer.frame()));
         }
     }
 

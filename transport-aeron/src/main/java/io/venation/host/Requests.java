@@ -660,16 +660,8 @@ final class Requests {
     static void send(
             final MessageOutput output,
             final BiFunction<MutableDirectBuffer, MessageHeaderEncoder, MessageEncoderFlyweight> answer) {
-        send(output, ExpandableArrayBuffer.INITIAL_CAPACITY, answer);
-    }
-
-    /** Does the same. If the length is correct, the encoder copies nothing. */
-    static void send(
-            final MessageOutput output,
-            final int length,
-            final BiFunction<MutableDirectBuffer, MessageHeaderEncoder, MessageEncoderFlyweight> answer) {
         try {
-            output.send(encode(length, answer));
+            output.send(encode(answer));
         } catch (final IOException e) {
             // the user has gone
         }
@@ -677,13 +669,7 @@ final class Requests {
 
     /** Encodes a request or an answer. */
     static byte[] encode(final BiFunction<MutableDirectBuffer, MessageHeaderEncoder, MessageEncoderFlyweight> message) {
-        return encode(ExpandableArrayBuffer.INITIAL_CAPACITY, message);
-    }
-
-    private static byte[] encode(
-            final int length,
-            final BiFunction<MutableDirectBuffer, MessageHeaderEncoder, MessageEncoderFlyweight> message) {
-        final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(length);
+        final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         final int end =
                 message.apply(buffer, new MessageHeaderEncoder()).limit(); // can replace the array of the buffer
         return end == buffer.capacity() ? buffer.byteArray() : Arrays.copyOf(buffer.byteArray(), end);

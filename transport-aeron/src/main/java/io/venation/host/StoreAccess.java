@@ -1,5 +1,6 @@
 package io.venation.host;
 
+import io.venation.cam.DeduplicationNetwork.Result.Stored;
 import io.venation.cam.StoreCommand;
 import io.venation.ledger.CertifiedMap;
 import io.venation.receipt.Digest;
@@ -20,11 +21,15 @@ interface StoreAccess extends AutoCloseable {
     /**
      * Stores frames. Waits if too many frames are on their way. If the node is closed, the result never completes.
      *
-     * @param sweep  number of the upload.
-     * @param frames 1 to {@value #PUT_LIMIT} frames by their digests. The caller must not change them, because nodes can request them later.
+     * @param sweep   number of the upload.
+     * @param isMarks whether the frames are the marks of this sweep, which full nodes store too.
+     * @param frames  1 to {@value #PUT_LIMIT} frames by their digests. The caller must not change them, because nodes can request them later.
      * @return completes when a majority of the holders has the frames on disk. Otherwise it fails with one line for the user.
      */
-    CompletableFuture<Void> put(long sweep, Map<Digest, byte[]> frames);
+    CompletableFuture<Stored> put(long sweep, boolean isMarks, Map<Digest, byte[]> frames);
+
+    /** Returns how many frames of the puts the nodes have requested from this process. */
+    long sentCount();
 
     /**
      * Requests frames.
@@ -37,12 +42,13 @@ interface StoreAccess extends AutoCloseable {
     /**
      * Lets a node read and verify its copies of frames.
      *
-     * @param node   that should have them.
-     * @param frames 1 to {@link FrameChecks#REQUEST_LIMIT} digests.
+     * @param node    that should have them.
+     * @param isQuick whether the node only looks them up. It then does not notice new damage.
+     * @param frames  1 to {@link FrameChecks#REQUEST_LIMIT} digests.
      * @return the missing and the damaged ones, one bit for each frame, the first one in bit 0; null if the node does not answer. Fails
      *         with one line for the user if the connection has ended.
      */
-    CompletableFuture<Long> check(Digest node, List<Digest> frames);
+    CompletableFuture<Long> check(Digest node, boolean isQuick, List<Digest> frames);
 
     /**
      * Checks that a frame without an answer is missing, and not only the connection.

@@ -1,6 +1,5 @@
 package io.venation.host;
 
-import io.venation.cam.ShardLosses;
 import io.venation.cam.ShardMap;
 import io.venation.cam.StoreLedger;
 import io.venation.cam.StoreMessage.State;
@@ -73,24 +72,18 @@ record SweepMarks(Digest root, long frameCount) {
                         + ": venation store rm");
             }
         }
-        requireFrames(access, state.map(), wanted);
+        requireFrames(access, wanted);
         final Digest root = write(store, state.map(), wanted);
         store.force();
         return new SweepMarks(root, wanted.size());
     }
 
     /**
-     * Lets the holders verify the wanted frames of the shards that can have lost some. The walk has not read the frames without references,
-     * and the ledger forgets the losses after this sweep.
+     * Lets the holders look up the wanted frames, because the walk has not read the frames without references.
      *
      * @throws IOException if a frame is missing.
      */
-    private static void requireFrames(final StoreAccess access, final ShardMap map, final Set<Digest> wanted)
-            throws IOException {
-        final Set<Integer> shards = ShardLosses.all(access.ledger()).keySet();
-        if (shards.isEmpty()) {
-            return;
-        }
+    private static void requireFrames(final StoreAccess access, final Set<Digest> wanted) throws IOException {
         final Set<Digest> missing = new HashSet<>();
         new NetworkCheck(access, new NetworkCheck.Listener() {
                     @Override
@@ -103,11 +96,9 @@ record SweepMarks(Digest root, long frameCount) {
                         missing.add(frame);
                     }
                 })
-                .run(wanted.stream()
-                        .filter(frame -> shards.contains(map.shardOf(frame)))
-                        .toList());
+                .lookUp(wanted);
         if (!missing.isEmpty()) {
-            throw new IOException("nothing was freed, because no node has frame "
+            throw new IOException("nothing was freed, because no running node has frame "
                     + missing.iterator().next()
                     + ". Find its files: venation store verify --store HOST:PORT. Then store"
                     + " them again, or remove them: venation store rm");

@@ -48,9 +48,9 @@ final class UsageMeter {
         reads[part][frame.placementSlot()]++;
     }
 
-    /** Returns the bytes that this node can store, used or free. Other programs need some space too. */
+    /** Returns the bytes that this node can store, used or free. Other programs need some space too. If the disk has failed, returns 0. */
     long capacity() {
-        return disk.count() * LatticeFrame.LENGTH + directory.getUsableSpace() / 10 * 9;
+        return disk.hasFailed() ? 0 : disk.count() * LatticeFrame.LENGTH + Math.max(0, disk.roomBytes()) / 10 * 9;
     }
 
     /**

@@ -232,6 +232,7 @@ public final class VenationNode implements AutoCloseable {
                     TimeUnit.MILLISECONDS.toNanos(context.graceMs),
                     TimeUnit.MILLISECONDS.toNanos(context.connectMs),
                     errors);
+            context.copies.ifPresent(store::setCopies);
         }
         ledgerStarted.countDown();
         if (context.admitsGuests) {

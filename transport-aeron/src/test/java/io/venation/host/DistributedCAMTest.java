@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.FreePort;
+import io.venation.cam.DeduplicationNetwork.Result.Stored;
 import io.venation.cam.StoreCommand;
 import io.venation.cam.StoreLedger;
 import io.venation.frame.LatticeFrame;
@@ -93,8 +94,14 @@ final class DistributedCAMTest {
     /** Passes on everything. Subclasses disturb it. */
     private class Passing implements StoreAccess {
         @Override
-        public CompletableFuture<Void> put(final long sweep, final Map<Digest, byte[]> frames) {
-            return access.put(sweep, frames);
+        public CompletableFuture<Stored> put(
+                final long sweep, final boolean isMarks, final Map<Digest, byte[]> frames) {
+            return access.put(sweep, isMarks, frames);
+        }
+
+        @Override
+        public long sentCount() {
+            return access.sentCount();
         }
 
         @Override
@@ -103,8 +110,8 @@ final class DistributedCAMTest {
         }
 
         @Override
-        public CompletableFuture<Long> check(final Digest holder, final List<Digest> frames) {
-            return access.check(holder, frames);
+        public CompletableFuture<Long> check(final Digest holder, final boolean isQuick, final List<Digest> frames) {
+            return access.check(holder, isQuick, frames);
         }
 
         @Override
@@ -139,7 +146,7 @@ final class DistributedCAMTest {
         final int port = FreePort.find();
         final Relay relay = new Relay(port, Peers.parse(node.address()).getPort());
         try (RemoteStore store = new RemoteStore("127.0.0.1:" + port, null, access.keys())) {
-            store.check(node.id().digest(), List.of(Digest.of())).join();
+            store.check(node.id().digest(), false, List.of(Digest.of())).join();
             relay.close();
             IOException failure = null;
             while (failure == null) {
@@ -158,12 +165,13 @@ final class DistributedCAMTest {
 
     /** Loses the first put. */
     private final class LosingPut extends Passing {
-        private CompletableFuture<Void> lost;
+        private CompletableFuture<Stored> lost;
 
         @Override
-        public CompletableFuture<Void> put(final long sweep, final Map<Digest, byte[]> frames) {
+        public CompletableFuture<Stored> put(
+                final long sweep, final boolean isMarks, final Map<Digest, byte[]> frames) {
             if (lost != null) {
-                return super.put(sweep, frames);
+                return super.put(sweep, isMarks, frames);
             }
             lost = new CompletableFuture<>();
             return lost;
@@ -290,12 +298,12 @@ final class DistributedCAMTest {
                     .toList();
             final List<CompletableFuture<Long>> checks = new ArrayList<>();
             for (int i = 0; i < 16; i++) {
-                checks.add(access.check(silent.id().digest(), frames));
+                checks.add(access.check(silent.id().digest(), false, frames));
             }
             final CompletableFuture<byte[]> read = new CompletableFuture<>();
             access.read(List.of(root), (found, bytes) -> read.complete(bytes));
             assertEquals(root, Digest.of(read.join()));
-            assertEquals(-1, access.check(node.id().digest(), frames).join()); // all are missing
+            assertEquals(-1, access.check(node.id().digest(), false, frames).join()); // all are missing
             checks.forEach(check -> assertFalse(check.isDone()));
         }
     }
@@ -332,12 +340,13 @@ final class DistributedCAMTest {
         final boolean[] hasSwept = {false};
         try (DistributedCAM cam = new DistributedCAM(new Passing() {
             @Override
-            public CompletableFuture<Long> check(final Digest holder, final List<Digest> frames) {
+            public CompletableFuture<Long> check(
+                    final Digest holder, final boolean isQuick, final List<Digest> frames) {
                 if (!hasSwept[0]) {
                     hasSwept[0] = true;
                     free(removed);
                 }
-                return super.check(holder, frames);
+                return super.check(holder, isQuick, frames);
             }
         })) {
             final List<Digest> damaged = new CopyOnWriteArrayList<>();

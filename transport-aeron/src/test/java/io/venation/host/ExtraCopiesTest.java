@@ -44,7 +44,9 @@ final class ExtraCopiesTest {
                     .templateId()));
             receiveList(copies, frame);
             receiveList(copies, new Digest(1, 2, 3, 4));
-            FrameMessages.send(message -> copies.onMessage(new UnsafeBuffer(message), message.length), frame, bytes);
+            FrameAnswer.send(
+                    message -> copies.onMessage(new UnsafeBuffer(message), message.length),
+                    List.of(new FrameAnswer(frame, bytes)));
         }
         assertEquals(List.of(ListFramesDecoder.TEMPLATE_ID, ReadFramesDecoder.TEMPLATE_ID), sent);
     }
@@ -68,8 +70,9 @@ final class ExtraCopiesTest {
                 assertEquals(ListFramesDecoder.TEMPLATE_ID, sent.take());
                 receiveList(copies, frame);
                 assertEquals(ReadFramesDecoder.TEMPLATE_ID, sent.take());
-                FrameMessages.send(
-                        message -> copies.onMessage(new UnsafeBuffer(message), message.length), frame, bytes);
+                FrameAnswer.send(
+                        message -> copies.onMessage(new UnsafeBuffer(message), message.length),
+                        List.of(new FrameAnswer(frame, bytes)));
                 if (i == 0) {
                     errors.take();
                     Files.move(moved, directory.copies());

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.codec.node.DiskUsageEncoder;
-import io.venation.codec.node.FrameReadEncoder;
+import io.venation.codec.node.FramesReadEncoder;
 import io.venation.codec.node.GetDiskUsageEncoder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -19,7 +19,7 @@ final class FrameMessagesTest {
         final DirectBuffer answer = new UnsafeBuffer(
                 Requests.encode((buffer, header) -> new DiskUsageEncoder().wrapAndApplyHeader(buffer, 0, header)));
         final DirectBuffer frame = new UnsafeBuffer(
-                Requests.encode((buffer, header) -> new FrameReadEncoder().wrapAndApplyHeader(buffer, 0, header)));
+                Requests.encode((buffer, header) -> new FramesReadEncoder().wrapAndApplyHeader(buffer, 0, header)));
         assertTrue(FrameMessages.isOfMember(request));
         assertTrue(FrameMessages.isOfMember(answer));
         assertFalse(FrameMessages.isOfMember(frame));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.venation.cam.DeduplicationNetwork.Result.Stored;
 import io.venation.cam.StoreNode;
 import io.venation.frame.LatticeFrame;
 import io.venation.receipt.Digest;
@@ -38,9 +39,9 @@ final class FrameUploadsTest {
         assertEquals(List.of(), errors);
     }
 
-    private CompletableFuture<Void> put(final FrameUploads.User user) {
-        final CompletableFuture<Void> result = new CompletableFuture<>();
-        uploads.put(user, SWEEP, Set.of(FRAME), result);
+    private CompletableFuture<Stored> put(final FrameUploads.User user) {
+        final CompletableFuture<Stored> result = new CompletableFuture<>();
+        uploads.put(user, SWEEP, false, Set.of(FRAME), result);
         return result;
     }
 
@@ -71,7 +72,7 @@ final class FrameUploadsTest {
     @Test
     void shouldLimitTheFramesOfAUser() {
         final FrameUploads.User user = (frame, then) -> {};
-        final List<CompletableFuture<Void>> results = new ArrayList<>();
+        final List<CompletableFuture<Stored>> results = new ArrayList<>();
         for (int i = 0; i <= OfferedFrames.LIMIT; i++) {
             results.add(put(user));
         }
@@ -85,8 +86,8 @@ final class FrameUploadsTest {
     @Test
     void shouldKeepAFrameWhileAnotherPutNeedsIt() {
         final OfferedFrames offered = new OfferedFrames();
-        final CompletableFuture<Void> first = new CompletableFuture<>();
-        final CompletableFuture<Void> second = new CompletableFuture<>();
+        final CompletableFuture<Stored> first = new CompletableFuture<>();
+        final CompletableFuture<Stored> second = new CompletableFuture<>();
         offered.add(Map.of(FRAME, BYTES), first);
         offered.add(Map.of(FRAME, BYTES), second);
         first.complete(null);

@@ -142,13 +142,13 @@ final class KeptFramesTest {
         final Digest lost = Digest.of(frame(1));
         use(frames -> {
             frames.write(lost, frame(1));
-            assertEquals(0, frames.missing(List.of(lost)));
+            assertEquals(0, frames.missing(false, List.of(lost)));
             truncate(folder.resolve("frames"));
-            assertEquals(1, frames.missing(List.of(lost)));
+            assertEquals(1, frames.missing(false, List.of(lost)));
             assertFalse(frames.contains(lost));
             assertEquals(Set.of(lost), damaged.all());
             frames.write(lost, frame(1));
-            assertEquals(0, frames.missing(List.of(lost)));
+            assertEquals(0, frames.missing(false, List.of(lost)));
         });
         assertEquals(1, errors.size());
         errors.clear();
@@ -172,9 +172,9 @@ final class KeptFramesTest {
         final Digest lost = Digest.of(frame(1));
         use(frames -> {
             frames.write(lost, frame(1));
-            assertEquals(0, frames.missing(List.of(lost)));
+            assertEquals(0, frames.missing(false, List.of(lost)));
             damage(1);
-            assertEquals(1, frames.missing(List.of(lost)));
+            assertEquals(1, frames.missing(false, List.of(lost)));
             assertFalse(frames.isWritten(lost));
         });
         use(frames -> assertEquals(Set.of(lost), damaged.all()));
@@ -190,7 +190,7 @@ final class KeptFramesTest {
                     final KeptFrames frames = open();
                     frames.write(first, frame(1));
                     frames.write(second, frame(2));
-                    assertEquals(0, frames.missing(List.of(first, second)));
+                    assertEquals(0, frames.missing(false, List.of(first, second)));
                     assertTrue(folder.resolve("frames").toFile().renameTo(moved.toFile()));
                     frames.free(Set.of(second));
                     assertThrows(UncheckedIOException.class, frames::slotCounts); // forces the directory
@@ -237,12 +237,12 @@ final class KeptFramesTest {
             assertEquals(List.of(lost), reported);
             assertEquals(Set.of(lost), damaged.all());
             frames.write(lost, frame(150));
-            assertEquals(0, frames.missing(List.of(lost)));
+            assertEquals(0, frames.missing(false, List.of(lost)));
             assertEquals(Set.of(lost), damaged.all()); // until the copy is durable
         });
         use(frames -> {
             assertEquals(Set.of(), damaged.all());
-            assertEquals(0, frames.missing(List.of(lost)));
+            assertEquals(0, frames.missing(false, List.of(lost)));
         });
     }
 }

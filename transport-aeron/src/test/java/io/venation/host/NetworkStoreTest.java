@@ -317,7 +317,7 @@ final class NetworkStoreTest {
             final long root = arena.allocate(32, 8).address();
             lost.write(root);
             final String problem = assertThrows(IOException.class, cam::sweep).getMessage();
-            assertTrue(problem.startsWith("nothing was freed, because no node has frame "), problem);
+            assertTrue(problem.startsWith("nothing was freed, because no running node has frame "), problem);
             assertEquals(
                     ShardMap.FIRST_SHARD_COUNT,
                     node.status().join().stored().losses().size());
@@ -411,8 +411,8 @@ final class NetworkStoreTest {
             for (int i = 0; i < 20; i++) {
                 final Map<Digest, byte[]> frame =
                         Map.of(Digest.of(new byte[LatticeFrame.LENGTH]), new byte[LatticeFrame.LENGTH]);
-                user.put(-i, frame);
-                user.put(Long.MAX_VALUE - i, frame);
+                user.put(-i, false, frame);
+                user.put(Long.MAX_VALUE - i, false, frame);
             }
             assertArrayEquals(contents, read(node, put(node, contents)));
         }
