@@ -57,7 +57,7 @@ import picocli.CommandLine.Spec;
                     + "lost. At the end, single frames are written and read."
         })
 public final class BenchNetworkCommand implements VenationCommand {
-    /** Time after which the others replace a node that is gone. */
+    /** The others replace a node that has been gone for this time, and for 1 s more with each 20 MiB of the file. */
     private static final long GRACE_MS = 10_000;
     /** Single frames that are written and read. */
     private static final int FRAME_COUNT = 200;
@@ -102,7 +102,7 @@ public final class BenchNetworkCommand implements VenationCommand {
         Interruption.defer();
         try (ProcessDirectory folder = ProcessDirectory.create(directory);
                 ReservedPorts ports = new ReservedPorts(0);
-                StoreNodes nodes = new StoreNodes(folder.path(), ports.first(), GRACE_MS);
+                StoreNodes nodes = new StoreNodes(folder.path(), ports.first(), graceMs());
                 MemberProcesses server = new MemberProcesses(
                         Files.createDirectory(folder.path().resolve("server")), "io.venation.cli.VenationMain")) {
             measureFiles(folder.path(), nodes, server, ports.first());
@@ -113,6 +113,10 @@ public final class BenchNetworkCommand implements VenationCommand {
             console.line(Json.of(rows));
         }
         return 0;
+    }
+
+    private long graceMs() {
+        return GRACE_MS + mebibytes * 50L;
     }
 
     // ---- files
@@ -146,15 +150,23 @@ public final class BenchNetworkCommand implements VenationCommand {
             StoreCheck.that(Files.mismatch(file, target) == -1, "the file differs");
             Files.delete(target);
         }
-        final double synced = Spread.of(seconds.get("snapshot sync")).median();
-        seconds.forEach((what, times) -> row(
-                what,
-                "seconds",
-                Spread.of(times).median(),
-                "%.2f s, %.0f MB/s, %.2f x sync",
-                Spread.of(times).median(),
-                mebibytes * 1.048576 / Spread.of(times).median(),
-                Spread.of(times).median() / synced));
+        report(seconds, "snapshot sync", null);
+        report(seconds, "put", "snapshot sync");
+        report(seconds, "put again", "put");
+        report(seconds, "get", "snapshot sync");
+    }
+
+    /** Prints the times of a step, and their ratios to those of another step in the same rounds. The other step can be null. */
+    private void report(final Map<String, double[]> seconds, final String what, final String other) {
+        final double[] times = seconds.get(what);
+        final double median = Spread.of(times).median();
+        String text = String.format(Locale.ROOT, "%s s, %.0f MB/s", Spread.of(times), mebibytes * 1.048576 / median);
+        if (other != null) {
+            final double[] ratios = new double[rounds];
+            Arrays.setAll(ratios, round -> times[round] / seconds.get(other)[round]);
+            text += ", " + Spread.of(ratios) + " x " + other;
+        }
+        row(what, "seconds", median, "%s", text);
     }
 
     private static void add(
@@ -280,12 +292,14 @@ public final class BenchNetworkCommand implements VenationCommand {
         final int away = StoreNodes.COUNT - 1;
         final int lost = away - 1;
         final long before = nodes.stored(away).frameCount();
-        nodes.kill(away);
+        final long version = nodes.map().version();
         final Path file = folder.resolve("file");
         fill(file, Math.max(1, mebibytes / 4));
+        nodes.kill(away);
         nodes.put(file);
         nodes.restart(away);
         nodes.awaitCopies();
+        StoreCheck.that(nodes.map().version() == version, "the node has not returned within the grace period");
         final StoreNodes.Stored back = nodes.stored(away);
         final double returned = (double) back.receivedCount() / (back.frameCount() - before);
         row("back within the grace period", "moved", returned, "%.3f x the frames that the node has missed", returned);
@@ -302,7 +316,7 @@ public final class BenchNetworkCommand implements VenationCommand {
                 "%.3f x its frames, after %.0f s with a grace period of %d s",
                 moved,
                 (System.nanoTime() - startNs) / 1e9,
-                GRACE_MS / 1_000);
+                graceMs() / 1_000);
     }
 
     // ---- report

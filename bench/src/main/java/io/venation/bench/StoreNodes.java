@@ -178,11 +178,22 @@ final class StoreNodes implements AutoCloseable {
             do {
                 Interruption.require();
                 Thread.sleep(POLL_MS);
-                map = StoreLedger.read(new CertifiedMap(client.state(false).state(), client::frame)::get, null)
-                        .map();
+                map = map(client);
             } while (map.shards().stream().anyMatch(Shard::isChanging)
                     || ReceiptSharding.plan(map, running, ShardLoads.NONE) != map);
         }
+    }
+
+    /** Returns the holders of the frames. */
+    ShardMap map() throws IOException {
+        try (NodeClient client = client(0)) {
+            return map(client);
+        }
+    }
+
+    private static ShardMap map(final NodeClient client) throws IOException {
+        return StoreLedger.read(new CertifiedMap(client.state(false).state(), client::frame)::get, null)
+                .map();
     }
 
     /** Runs a command on the store of the network through a node, and returns its report. */

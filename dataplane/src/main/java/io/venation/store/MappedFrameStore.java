@@ -166,7 +166,7 @@ public final class MappedFrameStore implements LocalStore {
         table = new FrameTable(directory, header, segments, recovery.index(), control, state);
         journal = new JournalWriter(
                 directory, options, files, recovery.journal(), segments, control, state, recovery.isClean());
-        allocator = new SlotAllocator(segments, control, readers, state, options.sparse());
+        allocator = new SlotAllocator(segments, control, readers, state, options);
         final PutBatch batch = new PutBatch(kernels, options.suite(), arena);
         writer = new FrameWriter(directory, batch, segments, table, allocator, journal);
         removal = new FrameRemoval(journal, segments, table, allocator, state);
@@ -426,10 +426,16 @@ public final class MappedFrameStore implements LocalStore {
         removal.freeLater(frames);
     }
 
-    /** Gives the space of freed frames back to the file system. Otherwise {@link #free} keeps it for the next frames. Forces the store. */
-    public void releaseSpace() {
+    /**
+     * Gives the space of freed frames back to the file system. Otherwise {@link #free} keeps it for the next frames. Can force the store.
+     *
+     * @param limit most frames for this call.
+     * @return whether more frames are left.
+     */
+    public boolean releaseSpace(final int limit) {
         assert owner.isCurrent();
-        removal.makeRoom();
+        removal.finish();
+        return allocator.releaseFree(limit);
     }
 
     /** Returns whether the store refuses all writes, because a force or a write to its journal has failed. */

@@ -41,7 +41,7 @@ final class Segment implements AutoCloseable {
     }
 
     /** Creates an empty segment. The file has a temporary name until it is complete. */
-    static Segment create(final Path path, final StoreHeader header) throws IOException {
+    static Segment create(final Path path, final StoreHeader header, final boolean hasHugePages) throws IOException {
         final Path temporary = StoreFiles.temporary(path);
         final FileChannel channel = StoreFiles.open(
                 temporary,
@@ -50,7 +50,11 @@ final class Segment implements AutoCloseable {
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE);
         try {
-            allocateTables(channel, slots(header));
+            if (hasHugePages) {
+                allocateTables(channel, slots(header));
+            } else {
+                StoreFiles.writeZeroes(channel, 0, SegmentLayout.framesOffset(slots(header)));
+            }
             StoreFiles.write(channel, header.page(), 0);
             final Segment segment = new Segment(path, channel, slots(header), true);
             segment.channel = channel;

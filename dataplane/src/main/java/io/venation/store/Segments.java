@@ -175,8 +175,8 @@ final class Segments implements AutoCloseable {
     }
 
     /** Creates the next segment. */
-    void create() throws IOException {
-        append(Segment.create(path(segments.length), header(segments.length)));
+    void create(final boolean hasHugePages) throws IOException {
+        append(Segment.create(path(segments.length), header(segments.length), hasHugePages));
         isDirectoryDirty = true;
     }
 

@@ -17,6 +17,11 @@ final class SlotAllocator {
     private final ReaderLocks readers;
     private final StoreState state;
     private final boolean isSparse;
+    private final boolean hasHugePages;
+
+    /** So many free slots at the bottom of their stack use no space on the disk. */
+    private int releasedCount;
+
     private final SlotStack retired = new SlotStack();
     private final long[] slots = new long[FrameStore.MAX_COUNT];
     private long retiredEpoch;
@@ -27,12 +32,13 @@ final class SlotAllocator {
             final Control control,
             final ReaderLocks readers,
             final StoreState state,
-            final boolean isSparse) {
+            final StoreOptions options) {
         this.segments = segments;
         this.control = control;
         this.readers = readers;
         this.state = state;
-        this.isSparse = isSparse;
+        isSparse = options.sparse();
+        hasHugePages = options.hugePages();
         state.free.moveTo(retired);
         retiredEpoch = Math.max(control.epoch() + 1, Control.FIRST_EPOCH);
         control.epoch(retiredEpoch);
@@ -44,7 +50,7 @@ final class SlotAllocator {
             retired.moveTo(state.free);
         }
         while (segments.slotCount() < state.slotCount + Math.max(0, count - state.free.count())) {
-            segments.create();
+            segments.create(hasHugePages);
         }
     }
 
@@ -75,7 +81,18 @@ final class SlotAllocator {
         for (int i = 0; i < reused; i++) {
             state.free.pop();
         }
+        releasedCount = Math.min(releasedCount, state.free.count());
         state.slotCount += count - reused;
+    }
+
+    /** Implements {@link MappedFrameStore#releaseSpace}. */
+    boolean releaseFree(final int limit) {
+        final SlotStack next = new SlotStack();
+        while (releasedCount < state.free.count() && next.count() < limit) {
+            next.push(state.free.get(releasedCount++));
+        }
+        segments.release(next);
+        return releasedCount < state.free.count();
     }
 
     /** Frees the space that a failed put has used, because a full disk needs it. */

@@ -16,6 +16,8 @@ import java.util.Objects;
  * @param checked      whether opening checks all bytes of the store's files that have a checksum or a copy, and reports
  *                     damage to {@link StoreListener#onDamagedFile}. It reads 320 bytes per frame.
  *                     {@link MappedFrameStore#scrub} checks the frames.
+ * @param hugePages    whether the digests of new large segments can be in huge pages of the file cache. Lookups are then faster, but
+ *                     each force after a put writes 2 MiB. Switch this off for a store that forces after few frames.
  */
 public record StoreOptions(
         Suite suite,
@@ -23,13 +25,14 @@ public record StoreOptions(
         VerifyPolicy verifyPolicy,
         int segmentSlots,
         boolean sparse,
-        boolean checked) {
+        boolean checked,
+        boolean hugePages) {
     /**
      * BLAKE3 and {@code mod96}, forced at close, {@code get} without verification. Segments have 48 MiB of frames, from
      * the 17th on 768 MiB.
      */
     public static final StoreOptions DEFAULT =
-            new StoreOptions(Suite.DEFAULT, Durability.ASYNC, VerifyPolicy.NEVER, 4_096, false, false);
+            new StoreOptions(Suite.DEFAULT, Durability.ASYNC, VerifyPolicy.NEVER, 4_096, false, false, true);
 
     private static final int MIN_SEGMENT_SLOTS = 64;
     private static final int MAX_SEGMENT_SLOTS = 1 << 16;
@@ -56,7 +59,7 @@ public record StoreOptions(
      * @return options.
      */
     public StoreOptions withSuite(final Suite value) {
-        return new StoreOptions(value, durability, verifyPolicy, segmentSlots, sparse, checked);
+        return new StoreOptions(value, durability, verifyPolicy, segmentSlots, sparse, checked, hugePages);
     }
 
     /**
@@ -66,7 +69,7 @@ public record StoreOptions(
      * @return options.
      */
     public StoreOptions withDurability(final Durability value) {
-        return new StoreOptions(suite, value, verifyPolicy, segmentSlots, sparse, checked);
+        return new StoreOptions(suite, value, verifyPolicy, segmentSlots, sparse, checked, hugePages);
     }
 
     /**
@@ -76,7 +79,7 @@ public record StoreOptions(
      * @return options.
      */
     public StoreOptions withVerifyPolicy(final VerifyPolicy value) {
-        return new StoreOptions(suite, durability, value, segmentSlots, sparse, checked);
+        return new StoreOptions(suite, durability, value, segmentSlots, sparse, checked, hugePages);
     }
 
     /**
@@ -86,7 +89,7 @@ public record StoreOptions(
      * @return options.
      */
     public StoreOptions withSegmentSlots(final int value) {
-        return new StoreOptions(suite, durability, verifyPolicy, value, sparse, checked);
+        return new StoreOptions(suite, durability, verifyPolicy, value, sparse, checked, hugePages);
     }
 
     /**
@@ -96,7 +99,7 @@ public record StoreOptions(
      * @return options.
      */
     public StoreOptions withSparse(final boolean value) {
-        return new StoreOptions(suite, durability, verifyPolicy, segmentSlots, value, checked);
+        return new StoreOptions(suite, durability, verifyPolicy, segmentSlots, value, checked, hugePages);
     }
 
     /**
@@ -106,6 +109,16 @@ public record StoreOptions(
      * @return options.
      */
     public StoreOptions withChecked(final boolean value) {
-        return new StoreOptions(suite, durability, verifyPolicy, segmentSlots, sparse, value);
+        return new StoreOptions(suite, durability, verifyPolicy, segmentSlots, sparse, value, hugePages);
+    }
+
+    /**
+     * Returns these options with or without huge pages.
+     *
+     * @param value whether digests can be in huge pages.
+     * @return options.
+     */
+    public StoreOptions withHugePages(final boolean value) {
+        return new StoreOptions(suite, durability, verifyPolicy, segmentSlots, sparse, checked, value);
     }
 }

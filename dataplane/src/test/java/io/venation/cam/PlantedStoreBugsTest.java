@@ -80,13 +80,13 @@ final class PlantedStoreBugsTest {
                     }
                 })),
         JOINS_WITH_THE_FRAMES_OF_ONE_HOLDER(
-                22, withMachines((store, first, uploadMs) -> new StoreLedger(store, NETWORK, first, uploadMs) {
+                14, withMachines((store, first, uploadMs) -> new StoreLedger(store, NETWORK, first, uploadMs) {
                     @Override
                     int neededCopies(final int holderCount) {
                         return 1;
                     }
                 })),
-        ACCEPTS_AN_OLD_MAP(13, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
+        ACCEPTS_AN_OLD_MAP(1, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
             @Override
             boolean isCurrent(final Shard shard, final long version) {
                 return true;
@@ -106,7 +106,7 @@ final class PlantedStoreBugsTest {
                         return new Offer(frame, 0);
                     }
                 })),
-        REVIVES_GARBAGE(26, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
+        REVIVES_GARBAGE(1, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
             @Override
             long limitOf(final int shard) {
                 return 0;

@@ -98,6 +98,20 @@ final class StoreLedgerTest {
     }
 
     @Test
+    void shouldAddCopiesButDropNone() {
+        for (final int wrong : new int[] {-1, 0, 2, ShardMap.COPY_LIMIT + 1}) {
+            assertEquals(StoreLedger.REFUSED, apply(StoreCommand.copies(wrong)));
+        }
+        assertEquals(0, apply(StoreCommand.copies(5)));
+        assertEquals(0, apply(StoreCommand.change(0, 1, id(4), null)));
+
+        assertEquals(StoreLedger.REFUSED, apply(StoreCommand.copies(3)), "a fourth node joins a shard");
+        assertEquals(0, apply(StoreCommand.copies(4)));
+        ledger.open(ledger.root());
+        assertEquals(4, ledger.state().map().copies());
+    }
+
+    @Test
     void shouldCompleteOnlyTheLatestSweep() {
         apply(StoreCommand.sweep());
         apply(StoreCommand.sweep());

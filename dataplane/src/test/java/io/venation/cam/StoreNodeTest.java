@@ -14,6 +14,7 @@ import io.venation.hashing.Kernels;
 import io.venation.ledger.OrderedMap;
 import io.venation.ledger.Outcome;
 import io.venation.node.Host;
+import io.venation.node.NodeTypes;
 import io.venation.receipt.Digest;
 import io.venation.sim.World;
 import io.venation.store.MemoryFrameStore;
@@ -48,6 +49,12 @@ final class StoreNodeTest {
 
         private final Set<Digest> damaged = new TreeSet<>();
         private Host host;
+        private boolean isFull;
+
+        @Override
+        public boolean hasRoom(final int count) {
+            return !isFull;
+        }
 
         @Override
         public boolean contains(final Digest frame) {
@@ -79,7 +86,7 @@ final class StoreNodeTest {
 
         @Override
         public void free(final Collection<Digest> garbage) {
-            frames.removeAll(garbage);
+            isFull &= !frames.removeAll(garbage);
         }
 
         @Override
@@ -175,6 +182,64 @@ final class StoreNodeTest {
         assertEquals(3 * frames.size(), fetchedCount);
         assertInstanceOf(Result.Duplicate.class, put(frames));
         assertEquals(3 * frames.size(), fetchedCount);
+    }
+
+    @Test
+    void shouldStoreOnlyMarksOnFullDisks() {
+        start(map());
+        world.run(1_000);
+        disks.values().forEach(disk -> disk.isFull = true);
+
+        assertInstanceOf(Result.Failed.class, put(frames(10)));
+        assertEquals(0, fetchedCount);
+
+        final List<Result> results = new ArrayList<>();
+        world.protocol(nodes.getFirst(), StoreNode.class).puts().put(1, true, frames(10), results::add);
+        world.run(1_000);
+        assertInstanceOf(Result.Stored.class, results.getFirst());
+    }
+
+    /** The first node has space for the wanted frames only after it has freed the others. */
+    @Test
+    void shouldSweepAFullDiskThatLacksWantedFrames() {
+        final List<Digest> frames = frames(20);
+        final ShardMap map =
+                map().next(new byte[LatticeFrame.LENGTH], List.of(new Shard(1, nodes.subList(0, 3), null, null)));
+        wanted = Set.copyOf(frames.subList(0, 10));
+        nodes.subList(0, 3)
+                .forEach(node ->
+                        disks.computeIfAbsent(node, key -> new Disk()).frames.addAll(frames));
+        final Disk full = disks.get(nodes.getFirst());
+        full.frames.removeAll(wanted);
+        full.isFull = true;
+        start(map);
+        world.run(1_000);
+
+        final byte[] head = new byte[StoreHeadEncoder.BLOCK_LENGTH];
+        final StoreHeadEncoder encoder = new StoreHeadEncoder()
+                .wrap(new UnsafeBuffer(head), 0)
+                .version(map.version())
+                .sweep(2)
+                .sweepLimit(2);
+        NodeTypes.put(encoder.marks(), nodes.getFirst());
+        nodes.forEach(node -> world.protocol(node, StoreNode.class).onLedger(key -> head));
+        world.run(MINUTE_MS);
+
+        nodes.subList(0, 3).forEach(node -> assertEquals(wanted, disks.get(node).frames));
+    }
+
+    @Test
+    void shouldCompareItsFramesWithANodeThatReturns() {
+        start(map());
+        world.run(5_000);
+        final List<Digest> frames = frames(10);
+        disks.get(nodes.get(1)).frames.addAll(frames);
+
+        world.protocol(nodes.getFirst(), StoreNode.class).onReturn(nodes.get(1));
+        world.run(5_000);
+
+        assertEquals(Set.copyOf(frames), disks.get(nodes.getFirst()).frames);
+        assertEquals(Set.of(), disks.get(nodes.get(2)).frames, "the next regular comparison is later");
     }
 
     @Test

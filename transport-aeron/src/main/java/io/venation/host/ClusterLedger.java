@@ -292,7 +292,10 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
             state = host.state();
             consensusState = consensusHost.state();
             store = MappedFrameStore.open(
-                    directory.ledger().resolve("store"), kernels, StoreOptions.DEFAULT, StoreListener.NONE);
+                    directory.ledger().resolve("store"),
+                    kernels,
+                    StoreOptions.DEFAULT.withHugePages(false),
+                    StoreListener.NONE);
         } catch (final IOException e) {
             throw new CompletionException(e);
         }

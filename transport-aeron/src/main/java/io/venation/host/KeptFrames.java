@@ -57,6 +57,9 @@ final class KeptFrames implements AutoCloseable {
     /** The frames that a sweep frees in this time share one force. */
     private static final long RELEASE_MS = 1_000;
 
+    /** Frames whose space one action of the thread gives back. */
+    private static final int RELEASE_COUNT = 256;
+
     private final File directory;
     private final NodeThread thread;
     private final Consumer<String> problems;
@@ -112,14 +115,15 @@ final class KeptFrames implements AutoCloseable {
         this.problems = problems;
         this.damaged = damaged;
         this.onDamaged = onDamaged;
-        disk = MappedFrameStore.open(directory, Kernels.select(), StoreOptions.DEFAULT, new StoreListener() {
-            @Override
-            public void onDamaged(final Digest frame, final long slot, final boolean isRepaired) {
-                if (!isRepaired) {
-                    lose(frame);
-                }
-            }
-        });
+        disk = MappedFrameStore.open(
+                directory, Kernels.select(), StoreOptions.DEFAULT.withHugePages(false), new StoreListener() {
+                    @Override
+                    public void onDamaged(final Digest frame, final long slot, final boolean isRepaired) {
+                        if (!isRepaired) {
+                            lose(frame);
+                        }
+                    }
+                });
         scrub = scrubFromAnywhere();
     }
 
@@ -365,8 +369,11 @@ final class KeptFrames implements AutoCloseable {
 
     /** Gives the space of the freed frames back to the file system, so that {@link #roomBytes} contains it. */
     private void release() {
-        isReleasing = false;
-        disk.releaseSpace();
+        isReleasing = false; // the next call can fail
+        if (!forces.isShutdown() && disk.releaseSpace(RELEASE_COUNT)) {
+            isReleasing = true;
+            thread.run(this::release);
+        }
     }
 
     /**

@@ -2,6 +2,7 @@ package io.venation.host;
 
 import io.venation.cam.DeduplicationNetwork.Result.Stored;
 import io.venation.cam.FrameHost;
+import io.venation.cam.Shard;
 import io.venation.cam.ShardMap;
 import io.venation.cam.ShardStatus;
 import io.venation.cam.StoreCodec;
@@ -54,7 +55,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class NetworkStore implements FrameHost, StoreAccess {
     private static final String NAME = "frames";
     static final long READ_MS = 200;
-    private static final long PLAN_MS = 2_000;
+    private static final long PLAN_NS = TimeUnit.SECONDS.toNanos(2);
     /** The thread of this object can wait for a disk that has failed. */
     private static final long STATUS_MS = 20_000;
 
@@ -92,6 +93,8 @@ final class NetworkStore implements FrameHost, StoreAccess {
     private StoreNode node;
     private UsageMeter meter;
     private HolderPlan plan;
+    private ShardMap plannedMap;
+    private long plannedNs = System.nanoTime() - PLAN_NS;
     private LedgerState read;
     /** Height of the ledger after the start of this node. */
     private long startHeight = Long.MAX_VALUE;
@@ -221,9 +224,16 @@ final class NetworkStore implements FrameHost, StoreAccess {
         }
     }
 
+    /** Makes a plan every few seconds, and as soon as the changes of the last one are complete. */
     private void plan() {
-        thread.after(PLAN_MS, this::plan);
-        plan.run(entries);
+        thread.after(READ_MS, this::plan);
+        final ShardMap map = node.map();
+        final boolean hasMoved = map != plannedMap && map.shards().stream().noneMatch(Shard::isChanging);
+        if (hasMoved || System.nanoTime() - plannedNs >= PLAN_NS) {
+            plannedMap = map;
+            plannedNs = System.nanoTime();
+            plan.run(entries);
+        }
     }
 
     // ---- status

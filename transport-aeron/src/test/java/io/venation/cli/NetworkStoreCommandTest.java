@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -96,6 +97,7 @@ final class NetworkStoreCommandTest {
             assertTrue(succeed("snapshot", "list").contains("site"));
             assertTrue(page("site", "/inner/a.txt").endsWith("\r\n\r\ntext"));
             assertTrue(page("other", "/").startsWith("HTTP/1.1 404"));
+            syncBothWays();
             final long before = kept();
             succeed("store", "rm", root);
             assertEquals(before, kept(), "the snapshot needs all frames");
@@ -107,6 +109,42 @@ final class NetworkStoreCommandTest {
         }
         assertFails("frames of a network", CommandRun.of("store", "sweep", "--store", path("node/frames")));
         assertFails("", run("node", "store", "ls"));
+    }
+
+    private CommandRun sync(final String... words) {
+        final List<String> all = new ArrayList<>(List.of("snapshot", "sync", "--dir", path("node")));
+        all.addAll(List.of(words));
+        return CommandRun.of(all.toArray(String[]::new));
+    }
+
+    /** Copies a snapshot to a directory, and another one to the network. */
+    private void syncBothWays() throws IOException {
+        final CommandRun saved = sync(address, path("backup"), "site", "--network");
+        assertEquals(0, saved.exitCode(), saved::toString);
+        assertEquals(
+                "text",
+                CommandRun.of("store", "cat", "site/inner/a.txt", "--store", path("backup"))
+                        .out());
+
+        final byte[] contents = new byte[4_000_000]; // two levels of nodes
+        new Random(1).nextBytes(contents);
+        Files.write(folder.resolve("new"), contents);
+        assertEquals(
+                0,
+                CommandRun.of("snapshot", "create", "new", path("new"), "--store", path("backup"))
+                        .exitCode());
+        final CommandRun published = sync(path("backup"), address);
+        assertEquals(0, published.exitCode(), published::toString);
+        succeed("store", "get", "new", path("new-copy"));
+        assertEquals(-1, Files.mismatch(folder.resolve("new"), folder.resolve("new-copy")));
+
+        assertEquals(
+                0,
+                CommandRun.of("snapshot", "create", "new", path("source"), "--replace", "--store", path("backup"))
+                        .exitCode());
+        assertFails("there is a snapshot of that name", sync(path("backup"), address, "new"));
+        assertEquals(2, sync(path("backup"), address, "--follow").exitCode());
+        succeed("snapshot", "rm", "new");
     }
 
     private String status() {

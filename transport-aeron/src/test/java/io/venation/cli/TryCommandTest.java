@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(1_800)
 final class TryCommandTest {
@@ -191,11 +191,11 @@ final class TryCommandTest {
 
     /** {@code .ci/run} does the same for 20 s. */
     @ParameterizedTest
-    @ValueSource(strings = {"ledger", "cut", "strangers", "bank", "network"})
+    @CsvSource({"ledger, 200", "cut, 200", "strangers, 200", "bank, 200", "network, 300"})
     @EnabledIfSystemProperty(named = "venation.try.seconds", matches = ".+")
     @Timeout(value = 2, unit = TimeUnit.HOURS)
-    void shouldSurviveTwoHundredFaults(final String scenario) throws Exception {
-        for (int faultCount = 0; faultCount < 200; ) {
+    void shouldSurviveHundredsOfFaults(final String scenario, final int wantedCount) throws Exception {
+        for (int faultCount = 0; faultCount < wantedCount; ) {
             final CommandRun run = Forked.withInput(
                     new byte[0], "try", scenario, "--port", "0", "--seconds", String.valueOf(SECONDS), "--json");
             assertEquals(0, run.exitCode(), run::toString);
@@ -273,11 +273,11 @@ final class TryCommandTest {
         assertEquals(0, run.exitCode(), run::toString);
         final String[] patterns = {
             "4 nodes, 3 copies of every frame\\. Page: http://127\\.0\\.0\\.1:\\d+/",
-            "1\\.00 MB in 1 file, \\d+ frames, durable, .*",
+            "1\\.00 MB in 1 file, \\d+ frames, each durable on at least 2 of its 3 nodes, \\d+ sent, .*",
             "[0-9a-f]{64}",
-            "1\\.00 MB in 1 file, \\d+ frames as before, .*",
+            "1\\.00 MB in 1 file, same root, \\d+ frames, each durable on at least 2 of its 3 nodes, nothing sent, .*",
             "[0-9a-f]{64}",
-            "\\d+ frames added, .*",
+            "\\d+ frames, each durable on at least 2 of its 3 nodes, \\d+ sent, .*",
             "[0-9a-f]{64}",
             "Page: http://my-site\\.localhost:\\d+/",
             "node 4 had copies of \\d+ frames?",

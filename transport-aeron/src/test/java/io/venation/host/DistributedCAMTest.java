@@ -440,6 +440,47 @@ final class DistributedCAMTest {
         }
     }
 
+    /** The walk does not read the frames without references. No holder is lost, so the ledger reports no loss. */
+    @Test
+    void shouldFreeNothingIfAChunkIsMissing() throws IOException {
+        final Digest[] skipped = {null};
+        try (DistributedCAM cam = new DistributedCAM(new Passing() {
+            @Override
+            public CompletableFuture<Stored> put(
+                    final long sweep, final boolean isMarks, final Map<Digest, byte[]> frames) {
+                if (skipped[0] == null) {
+                    skipped[0] = frames.keySet().iterator().next();
+                    frames.remove(skipped[0]);
+                }
+                return super.put(sweep, isMarks, frames);
+            }
+        })) {
+            assertTrue(NetworkStoreTest.pin(cam, write(cam)));
+
+            final String problem = assertThrows(IOException.class, cam::sweep).getMessage();
+            assertTrue(
+                    problem.startsWith("nothing was freed, because no running node has frame " + skipped[0]), problem);
+        }
+    }
+
+    @Test
+    void shouldEndTheUploadOfALostConnection() throws Exception {
+        final RemoteStore connection = new RemoteStore(node.address(), null, access.keys());
+        final DistributedCAM lost = new DistributedCAM(connection);
+        write(lost);
+        lost.force();
+        connection.close();
+        lost.close();
+
+        try (DistributedCAM cam = node.cam()) {
+            cam.sweep();
+            assertEquals(1, StoreLedger.read(access.ledger()::get, null).limit());
+            cam.endUploads(lost);
+            cam.sweep();
+            assertEquals(3, StoreLedger.read(access.ledger()::get, null).limit());
+        }
+    }
+
     /** The frame can be the root of an object that only a later version knows. */
     @Test
     void shouldFreeNothingIfARootIsOfAnUnknownKind() {

@@ -196,6 +196,8 @@ final class KeptFramesTest {
                     assertThrows(UncheckedIOException.class, frames::slotCounts); // forces the directory
                     assertThrows(UncheckedIOException.class, () -> frames.free(Set.of(first)));
                     assertFalse(frames.contains(first));
+                    assertEquals(
+                            0, new UsageMeter(thread, moved.toFile(), frames).capacity(), "others must replace it");
                     truncate(moved);
                     assertNull(frames.get(first));
                     assertThrows(UncheckedIOException.class, frames::close);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.aeron.FreePort;
 import io.venation.cam.Shard;
@@ -12,6 +13,7 @@ import io.venation.cam.ShardMap;
 import io.venation.cam.ShardStatus;
 import io.venation.cam.StoreCommand;
 import io.venation.cam.StoreLedger;
+import io.venation.cli.StoreDiskTest;
 import io.venation.frame.LatticeFrame;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
@@ -72,13 +74,21 @@ final class NetworkStoreTest {
     }
 
     private VenationNode launch(final int number, final Invitation invitation) throws IOException {
+        return launch(context(number, invitation));
+    }
+
+    private NodeContext context(final int number, final Invitation invitation) throws IOException {
         final Path directory = folder.resolve(String.valueOf(number));
-        final VenationNode node = VenationNode.launch(new NodeContext(
+        return new NodeContext(
                         new NodeDirectory(directory, new KeyDirectory(NodeDirectory.keysIn(directory), new char[0])))
                 .listen("127.0.0.1:" + FreePort.find(PORT_COUNT))
                 .invitation(invitation)
                 .store()
-                .onError(errors::add));
+                .onError(errors::add);
+    }
+
+    private VenationNode launch(final NodeContext context) throws IOException {
+        final VenationNode node = VenationNode.launch(context);
         nodes.add(node);
         return node;
     }
@@ -391,6 +401,52 @@ final class NetworkStoreTest {
             assertTrue(pin(cam, second));
             assertTrue(cam.frameCount() - written > written / 2);
         }
+    }
+
+    /** The second file waits for space. If it got the reserve, the sweep could not write its marks. */
+    @Test
+    void shouldSweepAFullDisk() throws Exception {
+        final Path disk = Files.createDirectories(folder.resolve("1/frames"));
+        assumeTrue(StoreDiskTest.mount(disk, "size=32m"), "this user may not mount");
+        try (VenationNode node = launch(1, null);
+                DistributedCAM cam = node.cam();
+                Arena arena = Arena.ofConfined()) {
+            final long removed = arena.allocate(32, 8).address();
+            put(node, contents).write(removed);
+            cam.sweep(); // the open upload of the second file must not protect the first one
+            assertTrue(cam.unpin(removed));
+            Files.write(disk.resolve("filler"), new byte[(int) disk.toFile().getUsableSpace() - 2_000_000]);
+
+            final byte[] second = new byte[2_100_000];
+            new Random(2).nextBytes(second);
+            final ObjectWriter writer = new ObjectWriter(cam);
+            writer.write(second, 0, second.length);
+            final Digest root = writer.finish();
+            try (DistributedCAM operator = node.cam()) {
+                assertEquals(0, operator.sweep());
+            }
+
+            assertTrue(pin(cam, root));
+            assertArrayEquals(second, read(node, root));
+        } finally {
+            StoreDiskTest.unmount(disk);
+        }
+    }
+
+    @Test
+    void shouldKeepAsManyCopiesAsTheOperatorWants() throws Exception {
+        final VenationNode first = launch(context(1, null).copies(1));
+        final Digest root = put(first, contents);
+        final VenationNode second = launch(2, first.invite(TimeUnit.HOURS.toMillis(1)));
+        while (second.status().join().stored().frameCount() == 0) {
+            TimeUnit.MILLISECONDS.sleep(50);
+        }
+        awaitHolders(first, 1);
+
+        second.close();
+        launch(context(2, null).copies(2));
+        awaitHolders(first, 2);
+        assertArrayEquals(contents, read(first, root));
     }
 
     @Test

@@ -1,0 +1,132 @@
+package io.venation.host;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.venation.cam.StoreNode;
+import io.venation.frame.LatticeFrame;
+import io.venation.receipt.Digest;
+import io.venation.security.MessageOutput;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(20)
+final class FrameAnswerTest {
+    private final Random random = new Random(1);
+    private final List<Throwable> errors = new CopyOnWriteArrayList<>();
+    private final NodeThread thread = new NodeThread("frames", () -> {}, errors::add);
+    private final FrameTransfers transfers = new FrameTransfers(thread, (node, message) -> {});
+
+    /** Its node knows no sweep yet, so it begins no put. */
+    private final FrameUploads uploads = new FrameUploads(thread, () -> new StoreNode(null, null, null, null));
+
+    private final FrameAnswer right = answer();
+    private final FrameAnswer wrong = new FrameAnswer(right.digest(), answer().frame());
+
+    @AfterEach
+    void close() {
+        thread.close();
+        assertEquals(List.of(), errors);
+    }
+
+    private FrameAnswer answer() {
+        final byte[] frame = new byte[LatticeFrame.LENGTH];
+        random.nextBytes(frame);
+        return new FrameAnswer(Digest.of(frame), frame);
+    }
+
+    private static List<byte[]> messages(final List<FrameAnswer> answers) {
+        final List<byte[]> messages = new ArrayList<>();
+        FrameAnswer.send(messages::add, answers);
+        return messages;
+    }
+
+    private static List<FrameAnswer> verified(final byte... message) {
+        return FrameAnswer.verified(new UnsafeBuffer(message), message.length);
+    }
+
+    @Test
+    void shouldCarryFoundAndMissingFrames() {
+        final List<FrameAnswer> sent = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            sent.add(i == 5 || i == 6 ? new FrameAnswer(answer().digest(), null) : answer());
+        }
+        final List<byte[]> messages = messages(sent);
+        final List<FrameAnswer> received =
+                messages.stream().flatMap(message -> verified(message).stream()).toList();
+
+        assertEquals(5, messages.size());
+        assertEquals(sent.size(), received.size());
+        for (int i = 0; i < sent.size(); i++) {
+            assertEquals(sent.get(i).digest(), received.get(i).digest());
+            assertArrayEquals(sent.get(i).frame(), received.get(i).frame());
+        }
+    }
+
+    @Test
+    void shouldTreatAWrongFrameAsMissing() {
+        final byte[] message = messages(List.of(wrong, right)).getFirst();
+
+        assertNull(verified(message).getFirst().frame());
+        assertArrayEquals(right.frame(), verified(message).getLast().frame());
+        assertNull(
+                verified(Arrays.copyOf(message, message.length - 1)).getLast().frame());
+    }
+
+    /** A user offers a frame, and answers the request for it. Returns what the cache of the node has then. */
+    private byte[] cachedAfter(final FrameAnswer answer, final FrameMessages receiver) {
+        final MessageOutput user = new MessageOutput() {
+            @Override
+            public void send(final byte[] request) {
+                final byte[] message = messages(List.of(answer)).getFirst();
+                receiver.receive(Digest.of(), this, new UnsafeBuffer(message), message.length);
+            }
+        };
+        uploads.put(
+                (frame, then) -> transfers.fetch(user, frame, then),
+                1,
+                false,
+                Set.of(answer.digest()),
+                new CompletableFuture<>());
+        final CompletableFuture<byte[]> cached = new CompletableFuture<>();
+        thread.run(() -> uploads.fetch(answer.digest(), bytes -> cached.complete(uploads.get(answer.digest()))));
+        return cached.join();
+    }
+
+    @Test
+    void shouldCacheARightFrame() {
+        assertArrayEquals(right.frame(), cachedAfter(right, new FrameMessages(null, thread, transfers, uploads)));
+    }
+
+    @Test
+    void shouldNotCacheAWrongFrame() {
+        assertNull(cachedAfter(wrong, new FrameMessages(null, thread, transfers, uploads)));
+    }
+
+    /** Plants a bug, which the test above would find. The simulator cannot, because its frames are only digests. */
+    @Test
+    void shouldFindAFrameThatIsCachedBeforeItsVerification() {
+        final FrameMessages faulty = new FrameMessages(null, thread, transfers, uploads) {
+            @Override
+            List<FrameAnswer> frames(final DirectBuffer message, final int length) {
+                final byte[] frame = new byte[LatticeFrame.LENGTH];
+                message.getBytes(length - frame.length, frame);
+                thread.run(() -> uploads.keep(FrameAnswer.digests(message).getFirst(), frame));
+                return super.frames(message, length);
+            }
+        };
+
+        assertArrayEquals(wrong.frame(), cachedAfter(wrong, faulty));
+    }
+}
