@@ -90,7 +90,7 @@ final class Placement {
 
     private boolean isChanged;
 
-    /** Begins with a map, and cancels the changes whose joining nodes are lost. */
+    /** Begins with a map, and cancels the changes whose joining nodes are lost or full. */
     Placement(final ShardMap map, final Collection<StorageNode> members, final ShardLoads loads) {
         this.map = map;
         shards = new ArrayList<>(map.shards());
@@ -124,6 +124,14 @@ final class Placement {
                 isChanged = true;
             }
             update(shard);
+        }
+        for (int shard = 0; shard < shards.size(); shard++) {
+            final Shard current = shards.get(shard);
+            if (current.isChanging() && !hasRoom(indexOf(current.joining()), 0)) { // the change would never end
+                shards.set(shard, current.changed(current.holders()));
+                isChanged = true;
+                update(shard);
+            }
         }
     }
 

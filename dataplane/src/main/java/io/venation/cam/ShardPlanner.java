@@ -98,7 +98,7 @@ final class ShardPlanner {
         }
     }
 
-    /** Cancels the changes whose joining nodes are gone. Returns false if there are none. */
+    /** Cancels the changes whose joining nodes are gone or full. Returns false if there are none. */
     private boolean cancel(final List<Shard> before, final List<Shard> after) {
         boolean isCancelled = false;
         for (int i = 0; i < before.size(); i++) {

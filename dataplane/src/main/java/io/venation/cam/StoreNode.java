@@ -181,7 +181,7 @@ public class StoreNode implements Protocol {
 
     /**
      * Lets other nodes join shards that lack copies or are on full nodes. Replaces holders that are gone, and cancels the changes whose
-     * joining nodes are gone. Does nothing if the shards are balanced well enough.
+     * joining nodes are gone or full. Does nothing if the shards are balanced well enough.
      *
      * <p>Call this method every few seconds, at one node. If several nodes do so, the ledger accepts only one change of a shard at a time.
      *

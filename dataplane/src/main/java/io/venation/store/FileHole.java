@@ -39,17 +39,19 @@ final class FileHole {
                 .orElse(null);
     }
 
-    /** Frees the space of a range of a file. The range then reads as zeroes. */
-    static void punch(final Path path, final long offset, final long length) {
+    /** Frees the space of a range of a file. The range then reads as zeroes. Returns false if that is not possible. */
+    static boolean punch(final Path path, final long offset, final long length) {
         if (!IS_LINUX || FALLOCATE == null) {
-            return;
+            return false;
         }
         try (Arena arena = Arena.ofConfined()) {
             final int file = (int) OPEN.invokeExact(arena.allocateFrom(path.toString()), O_RDWR);
-            if (file >= 0) {
-                final int _ = (int) FALLOCATE.invokeExact(file, KEEP_SIZE_AND_PUNCH_HOLE, offset, length);
-                final int _ = (int) CLOSE.invokeExact(file);
+            if (file < 0) {
+                return false;
             }
+            final int result = (int) FALLOCATE.invokeExact(file, KEEP_SIZE_AND_PUNCH_HOLE, offset, length);
+            final int _ = (int) CLOSE.invokeExact(file);
+            return result == 0;
         } catch (final RuntimeException | Error e) {
             throw e;
         } catch (final Throwable e) {

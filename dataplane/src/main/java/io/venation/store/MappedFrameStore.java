@@ -430,12 +430,17 @@ public final class MappedFrameStore implements LocalStore {
      * Gives the space of freed frames back to the file system. Otherwise {@link #free} keeps it for the next frames. Can force the store.
      *
      * @param limit most frames for this call.
-     * @return whether more frames are left.
+     * @return whether another call can release more. It cannot if the file system has no holes.
      */
     public boolean releaseSpace(final int limit) {
         assert owner.isCurrent();
         removal.finish();
         return allocator.releaseFree(limit);
+    }
+
+    /** Returns how many freed frames have kept their space after {@link #releaseSpace}. The next frames use it. */
+    public long reusableCount() {
+        return allocator.reusableCount();
     }
 
     /** Returns whether the store refuses all writes, because a force or a write to its journal has failed. */

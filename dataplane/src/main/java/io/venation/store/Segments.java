@@ -198,16 +198,18 @@ final class Segments implements AutoCloseable {
         segments = grown;
     }
 
-    /** Frees the disk space of free slots. No reader may need their frames any more. */
-    void release(final SlotStack free) {
+    /** Frees the disk space of free slots. No reader may need their frames any more. Returns false if the file system cannot. */
+    boolean release(final SlotStack free) {
+        boolean isReleased = true;
         final long[] slots = free.sorted();
         for (int from = 0, to; from < slots.length; from = to) {
             to = from + 1;
             while (to < slots.length && slots[to] == slots[to - 1] + 1 && within(slots[to]) != 0) {
                 to++;
             }
-            of(slots[from]).release(within(slots[from]), to - from);
+            isReleased &= of(slots[from]).release(within(slots[from]), to - from);
         }
+        return isReleased;
     }
 
     /** Marks all segments and the directory for the next force. */

@@ -87,12 +87,21 @@ final class SlotAllocator {
 
     /** Implements {@link MappedFrameStore#releaseSpace}. */
     boolean releaseFree(final int limit) {
+        releaseRetired(true);
         final SlotStack next = new SlotStack();
-        while (releasedCount < state.free.count() && next.count() < limit) {
-            next.push(state.free.get(releasedCount++));
+        while (releasedCount + next.count() < state.free.count() && next.count() < limit) {
+            next.push(state.free.get(releasedCount + next.count()));
         }
-        segments.release(next);
+        if (!segments.release(next)) {
+            return false;
+        }
+        releasedCount += next.count();
         return releasedCount < state.free.count();
+    }
+
+    /** Implements {@link MappedFrameStore#reusableCount}. */
+    int reusableCount() {
+        return state.free.count() - releasedCount;
     }
 
     /** Frees the space that a failed put has used, because a full disk needs it. */

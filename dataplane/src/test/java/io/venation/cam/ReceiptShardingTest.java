@@ -78,11 +78,12 @@ final class ReceiptShardingTest {
      * Simulates reads with a Zipf distribution. A reader asks the better of two random holders.
      *
      * <p>The hottest of 100,000 frames gets 8 % of all reads. Its 3 holders serve more than 1.3 × the mean if there are more than 49
-     * nodes. So larger networks need the caches of the readers, here for 1 % of the frames.
+     * nodes. So larger networks need the caches of the readers, here for 1 % of the frames. With 200 nodes, the moves for the reads
+     * also make the disks less even.
      */
     @ParameterizedTest
-    @CsvSource({"5, 0", "30, 0", "60, 1000"})
-    void shouldBalanceReadsInTenIntervals(final int nodeCount, final int cacheSize) {
+    @CsvSource({"5, 0, 1.15", "30, 0, 1.15", "60, 1000, 1.15", "200, 1000, 1.17"})
+    void shouldBalanceReadsInTenIntervals(final int nodeCount, final int cacheSize, final double mostStored) {
         final ShardNetwork network = network(3, nodeCount, 100_000);
         final ZipfReads reads = new ZipfReads(100_000, nodeCount, cacheSize);
         for (int interval = 0; interval < 10; interval++) {
@@ -94,7 +95,7 @@ final class ReceiptShardingTest {
             assertTrue(most <= 1.3, () -> "largest=" + most);
             assertFalse(network.plan(), "the plan has changed a balanced network");
         }
-        assertTrue(largest(network.storedFrames().values()) <= 1.15);
+        assertTrue(largest(network.storedFrames().values()) <= mostStored);
     }
 
     @Test
@@ -175,6 +176,22 @@ final class ReceiptShardingTest {
         network.put(node(4, "c", all / 4));
         network.settle();
         assertTrue(network.storedFrames().get(node(4).node()) <= 0.225 * LatticeFrame.LENGTH);
+    }
+
+    /** Other programs fill the disk of the new node, or the disk fails. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1_000_000})
+    void shouldCancelAMoveToAFullDisk(final long capacity) {
+        final ShardNetwork network = network(3, 5, LatticeFrame.LENGTH);
+        network.load(new ShardLoads(TERABYTE / 10, List.of(), List.of()));
+        network.grow(6);
+        assertTrue(network.plan());
+        assertTrue(network.map().shards().stream().anyMatch(shard -> node(5).node().equals(shard.joining())));
+
+        network.put(node(5, "", capacity));
+
+        assertTrue(ReceiptSharding.plan(network.map(), network.members(), network.loads()).shards().stream()
+                .noneMatch(shard -> node(5).node().equals(shard.joining())));
     }
 
     @Test

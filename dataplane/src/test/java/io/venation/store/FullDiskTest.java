@@ -118,6 +118,26 @@ class FullDiskTest extends StoreFixture {
         }
     }
 
+    /** The store can end between the two steps. */
+    @Test
+    void shouldReleaseTheSpaceOfFreedFrames() throws Exception {
+        try (MappedFrameStore store = open()) {
+            put(store, 0, 2 * KEPT);
+            store.free(digests(0, KEPT));
+        }
+        try (MappedFrameStore store = open()) {
+            final long before = directory.toFile().getUsableSpace();
+            assertTrue(store.releaseSpace(1));
+            assertEquals(KEPT - 1, store.reusableCount());
+            assertFalse(store.releaseSpace(KEPT));
+
+            assertEquals(0, store.reusableCount());
+            assertEquals((long) KEPT * LatticeFrame.LENGTH, directory.toFile().getUsableSpace() - before);
+            put(store, 0, 1);
+            assertEquals(0, store.reusableCount());
+        }
+    }
+
     /** The journal has no space for so many records. */
     @Test
     void shouldFreeManyFramesAtOnce() throws Exception {

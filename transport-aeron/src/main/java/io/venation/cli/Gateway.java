@@ -45,7 +45,7 @@ final class Gateway {
      * @param names  returns the root that is published under a name, or null. The name is a DNS label in lower case. If it is
      *               also a digest in base32, the gateway serves the object with this digest instead.
      * @param frames returns the 12,288 bytes of a frame, or null if it is not available. The gateway verifies them.
-     * @param store  value of the option {@code --store} with which commands read and write the same objects.
+     * @param store  what follows {@code --store} in commands that read and write the same objects.
      */
     Gateway(final Function<String, Digest> names, final Function<Digest, byte[]> frames, final String store) {
         this.names = names;

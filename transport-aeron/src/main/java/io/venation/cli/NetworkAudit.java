@@ -39,7 +39,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Injects faults into the nodes of {@code venation try network} while clients store, read and remove files, and sweep. Checks afterwards
- * that each node provides all files that the network has confirmed, and that a sweep frees all other frames. One thread.
+ * that each node provides all files that the network has confirmed, and that two sweeps free all other frames. One thread.
  */
 final class NetworkAudit {
     private static final int CLIENT_COUNT = 3;
@@ -64,6 +64,9 @@ final class NetworkAudit {
         /** The last connections. They can have left uploads open. */
         private final Queue<DistributedCAM> closed = new ArrayDeque<>();
 
+        /** Older connections whose uploads can still begin. */
+        private final List<DistributedCAM> uncertain = new ArrayList<>();
+
         private final long pauseNs;
 
         Client(final long pauseNs) {
@@ -86,6 +89,8 @@ final class NetworkAudit {
                     }
                 } catch (final IOException | UncheckedIOException e) {
                     // the node is faulty, or too few others answer
+                } catch (final RuntimeException e) {
+                    failure = "a client has failed: " + e;
                 } finally {
                     workingCount.decrementAndGet();
                 }
@@ -95,7 +100,9 @@ final class NetworkAudit {
 
         void endUploads(final DistributedCAM store) throws IOException {
             while (!closed.isEmpty()) {
-                store.endUploads(closed.element());
+                if (!store.endUploads(closed.element())) {
+                    uncertain.add(closed.element());
+                }
                 closed.remove();
             }
         }
@@ -125,13 +132,20 @@ final class NetworkAudit {
                         storedCount.incrementAndGet();
                     }
                     if (!own.isEmpty() && choice.nextInt(FILES_PER_REMOVAL) == 0) {
-                        final Digest old = own.remove(choice.nextInt(own.size()));
-                        final long oldSeed = files.remove(old);
-                        isProvided(store, old, oldSeed); // false if its holders do not answer
-                        if (store.unpin(StoredPath.write(old, arena))) {
-                            removed.add(oldSeed);
-                        }
+                        remove(store, own.get(choice.nextInt(own.size())), arena);
                     }
+                }
+            }
+        }
+
+        /** Reads a file, and removes it. If its holders do not answer, the file stays for the check at the end. */
+        private void remove(final DistributedCAM store, final Digest root, final Arena arena) {
+            final long seed = files.get(root);
+            if (isProvided(store, root, seed)) {
+                own.remove(root);
+                files.remove(root);
+                if (store.unpin(StoredPath.write(root, arena))) {
+                    removed.add(seed);
                 }
             }
         }
@@ -145,6 +159,7 @@ final class NetworkAudit {
         @Override
         void work(final DistributedCAM store) throws IOException {
             store.sweep();
+            sweepCount++; // no other thread writes it
         }
     }
 
@@ -157,6 +172,8 @@ final class NetworkAudit {
     private final AtomicInteger workingCount = new AtomicInteger();
     private volatile boolean isPaused;
     private volatile boolean isDone;
+    private volatile String failure;
+    private volatile int sweepCount;
     private boolean isCut;
 
     NetworkAudit(final NetworkTrial trial, final long seed) {
@@ -187,15 +204,17 @@ final class NetworkAudit {
             endFaults();
             final int count = storedCount.get();
             trial.await("clients can store files again", () -> storedCount.get() > count);
+            trial.await("a sweep has found all frames while clients work", () -> sweepCount > 0);
             loseFrames(trial.nodes().get(random.nextInt(trial.nodes().size()))); // also in a short run
             isDone = true;
             trial.await("all clients have an answer", () -> threads.stream().noneMatch(Thread::isAlive));
             trial.awaitCopies();
-            freeOthers(clients);
+            sweep(clients);
+            awaitCount(sweep(clients));
             for (final TriedNode node : trial.nodes()) {
                 awaitFiles(node);
             }
-            return null;
+            return failure;
         } catch (final CommandFailure e) {
             Interruption.require();
             return e.getMessage();
@@ -317,14 +336,16 @@ final class NetworkAudit {
         }
     }
 
-    /** Removes all files that are not confirmed, and sweeps. Waits until the disks have only the other files, and the marks of the sweep. */
-    private void freeOthers(final List<Client> clients) throws IOException {
+    /** Removes all files that are not confirmed, and sweeps. Returns the number of frames in the other files and in the marks. */
+    private long sweep(final List<Client> clients) throws IOException {
         final long[] keptCount = {0};
         trial.await("a sweep finds all frames", () -> {
             try (DistributedCAM store = trial.first().store();
                     Arena arena = Arena.ofConfined();
                     MemoryFrameStore marks = new MemoryFrameStore(Kernels.select(), DigestAlgorithm.BLAKE3)) {
                 for (final Client client : clients) {
+                    client.closed.addAll(client.uncertain);
+                    client.uncertain.clear();
                     client.endUploads(store);
                 }
                 store.roots().keySet().stream()
@@ -342,12 +363,18 @@ final class NetworkAudit {
                 return false; // this node may not know yet that another one runs again
             }
         });
+        trial.await("each holder has all its frames on its disk", this::hasAllCopies);
+        return keptCount[0];
+    }
+
+    /** Waits until the disks have only the copies of so many frames. */
+    private void awaitCount(final long frameCount) throws IOException {
         trial.await("the disks have only the wanted frames", () -> {
             long count = 0;
             for (final TriedNode node : trial.nodes()) {
                 count += NetworkTrial.frameCount(node, "frames");
             }
-            return count == NetworkTrial.COPY_COUNT * keptCount[0];
+            return count == NetworkTrial.COPY_COUNT * frameCount;
         });
         trial.await("each holder has all its frames on its disk", this::hasAllCopies);
     }

@@ -6,6 +6,7 @@ import io.venation.cam.ShardMap;
 import io.venation.host.Invitation;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeContext.Broadcast;
+import io.venation.host.NodeDirectory;
 import io.venation.host.NodeMetrics;
 import io.venation.host.VenationNode;
 import io.venation.ledger.Epoch;
@@ -13,6 +14,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -204,7 +206,7 @@ final class NodeStartCommand implements Callable<Integer> {
                 StatusPage page = pageOption.open(
                         node.path(),
                         () -> NodeStatusText.fields(new NodeMetrics(running).status()),
-                        store ? gateway(running) : null,
+                        store ? gateway(running, node.path()) : null,
                         new NodeMetrics(running))) {
             Interruption.defer();
             console.error("node " + running.id() + " runs at " + running.address() + page.greeting());
@@ -226,7 +228,10 @@ final class NodeStartCommand implements Callable<Integer> {
     }
 
     /** Serves the snapshots in the store of the network as web sites. */
-    private static Gateway gateway(final VenationNode node) {
+    private static Gateway gateway(final VenationNode node, final Path directory) {
+        final String key = directory.equals(NodeDirectory.defaultPath())
+                ? ""
+                : " --dir '" + directory.toAbsolutePath().toString().replace("'", "'\\''") + "'";
         return new Gateway(
                 name -> {
                     try {
@@ -236,7 +241,7 @@ final class NodeStartCommand implements Callable<Integer> {
                     }
                 },
                 node::frame,
-                node.address());
+                node.address() + key);
     }
 
     private Invitation invitation(final Console console) throws IOException {

@@ -21,6 +21,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 
 /**
  * Answers a request for a file or directory of a site.
@@ -174,12 +176,17 @@ final class SiteRequest {
                 + exchange.getLocalAddress().getPort() + "/";
         final Consumer<PrintWriter> writing =
                 isJson ? listing::writeJson : out -> listing.writeHtml(site, address, names, isSource, out);
-        final DataOutputStream counter = new DataOutputStream(OutputStream.nullOutputStream());
+        final CRC32C checksum = new CRC32C(); // tells the forms of the same directory apart
+        final DataOutputStream counter = new DataOutputStream(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
         write(writing, counter);
+        final String tag = "\"" + directory.root() + "-" + Long.toHexString(checksum.getValue()) + "\"";
+        headers.set("ETag", tag);
         headers.set("Content-Type", isJson ? "application/json" : "text/html; charset=utf-8");
         headers.set("Cache-Control", CHANGING); // other versions of this program list differently
         headers.add("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'");
-        if (start(exchange, OK, counter.size())) {
+        if (isKnown(exchange.getRequestHeaders().getFirst("If-None-Match"), tag)) {
+            exchange.sendResponseHeaders(NOT_MODIFIED, -1);
+        } else if (start(exchange, OK, counter.size())) {
             write(writing, exchange.getResponseBody());
         }
     }

@@ -1,6 +1,7 @@
 package io.venation.cli;
 
 import io.venation.file.SourcePaths;
+import io.venation.graph.RootKind;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.host.DistributedCAM;
 import io.venation.object.FrameFault;
@@ -15,6 +16,7 @@ import io.venation.replica.ReplicaFetch;
 import io.venation.replica.StoreReconciliation;
 import io.venation.session.SessionException;
 import io.venation.snapshot.Snapshot;
+import io.venation.snapshot.SnapshotWriter;
 import io.venation.snapshot.Snapshots;
 import io.venation.store.FollowedStore;
 import io.venation.store.FrameSource;
@@ -378,21 +380,27 @@ final class SnapshotSyncCommand extends StorageCommand {
     /** Copies a root into a network. A snapshot gets its name there, unless another snapshot has it. */
     private FetchResult publish(final ReplicaFetch fetch, final Digest root, final DistributedCAM store) {
         final FetchResult result = fetch.follow(root, null);
-        if (result.isComplete()) {
-            try (Arena arena = Arena.ofConfined()) {
-                final long digest = StoredPath.write(root, arena);
-                final List<Snapshot> found =
-                        new Snapshots(store, () -> List.of(root), kernels(), DigestAlgorithm.BLAKE3).list();
-                final String name = found.isEmpty() ? null : found.getFirst().name();
-                final boolean isPinned = name == null
-                        ? store.pin(digest)
-                        : root.equals(store.names().orElseThrow().get(name)) || store.pinSnapshot(digest, name, false);
-                if (!isPinned) {
-                    throw new CommandFailure(root + ": a frame is missing. Try again");
-                }
-            }
+        store.force();
+        if (result.isComplete() && !pin(store, root)) {
+            throw new CommandFailure(root + ": a frame is missing. Try again");
         }
         return result;
+    }
+
+    private boolean pin(final DistributedCAM store, final Digest root) {
+        try (Arena arena = Arena.ofConfined()) {
+            final long digest = StoredPath.write(root, arena);
+            final long frame = store.get(digest);
+            if (frame == FrameSource.NOT_FOUND) {
+                return false;
+            }
+            final Snapshot snapshot = RootKind.of(frame) == RootKind.DIRECTORY ? Snapshots.read(store, kernels(), DigestAlgorithm.BLAKE3, root) : null;
+            if (snapshot == null) {
+                return store.pin(digest);
+            }
+            new SnapshotWriter(store, kernels(), DigestAlgorithm.BLAKE3).requireValid(snapshot.name());
+            return root.equals(store.names().orElseThrow().get(snapshot.name())) || store.pinSnapshot(digest, snapshot.name(), false);
+        }
     }
 
     private void report(

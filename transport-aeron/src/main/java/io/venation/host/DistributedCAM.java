@@ -415,10 +415,11 @@ public final class DistributedCAM implements RootedStore {
      * free no frame that anybody has stored since their start.
      *
      * @param lost is closed, and no other thread uses it.
+     * @return false if an upload can still begin, because its command can be waiting at a node that is cut off.
      * @throws IOException if this connection fails too. Call this method again with the next one.
      */
-    public void endUploads(final DistributedCAM lost) throws IOException {
-        lost.upload.endAll(access);
+    public boolean endUploads(final DistributedCAM lost) throws IOException {
+        return lost.upload.endAll(access);
     }
 
     /** Ends an upload without a root. */

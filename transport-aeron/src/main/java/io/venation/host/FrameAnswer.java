@@ -75,17 +75,21 @@ record FrameAnswer(Digest digest, byte[] frame) {
         }
     }
 
+    private static int framesOffset(final int count) {
+        return MessageHeaderEncoder.ENCODED_LENGTH
+                + FramesReadEncoder.BLOCK_LENGTH
+                + FramesReadEncoder.digestsHeaderLength()
+                + count * DIGEST_LENGTH
+                + FramesReadEncoder.framesHeaderLength();
+    }
+
     private static byte[] encode(final List<FrameAnswer> answers, final boolean isMissing) {
         final int framesLength = isMissing ? 0 : answers.size() * LatticeFrame.LENGTH;
         final byte[] digests = new byte[answers.size() * DIGEST_LENGTH];
         for (int i = 0; i < answers.size(); i++) {
             answers.get(i).digest.write(digests, i * DIGEST_LENGTH);
         }
-        final int framesOffset = MessageHeaderEncoder.ENCODED_LENGTH
-                + FramesReadEncoder.BLOCK_LENGTH
-                + FramesReadEncoder.digestsHeaderLength()
-                + digests.length
-                + FramesReadEncoder.framesHeaderLength();
+        final int framesOffset = framesOffset(answers.size());
         final byte[] message = new byte[framesOffset + framesLength];
         final UnsafeBuffer buffer = new UnsafeBuffer(message);
         new FramesReadEncoder()
@@ -100,26 +104,25 @@ record FrameAnswer(Digest digest, byte[] frame) {
         return message;
     }
 
-    /** Returns the digests in a message. */
-    static List<Digest> digests(final DirectBuffer message) {
-        return digests(new FramesReadDecoder().wrapAndApplyHeader(message, 0, new MessageHeaderDecoder()));
-    }
-
-    private static List<Digest> digests(final FramesReadDecoder decoder) {
-        return FrameMessages.digests(decoder.digestsLength(), MESSAGE_LIMIT, decoder::getDigests);
+    /** Returns the digests in a message. There is none if the message is invalid. */
+    static List<Digest> digests(final DirectBuffer message, final int length) {
+        try {
+            final FramesReadDecoder decoder = new FramesReadDecoder().wrapAndApplyHeader(new UnsafeBuffer(message, 0, length), 0, new MessageHeaderDecoder());
+            return FrameMessages.digests(decoder.digestsLength(), MESSAGE_LIMIT, decoder::getDigests);
+        } catch (final IllegalArgumentException | IndexOutOfBoundsException e) {
+            return List.of();
+        }
     }
 
     /** Decodes a message. A frame that does not have its digest counts as missing. Any thread. */
     static List<FrameAnswer> verified(final DirectBuffer message, final int length) {
-        final FramesReadDecoder decoder =
-                new FramesReadDecoder().wrapAndApplyHeader(message, 0, new MessageHeaderDecoder());
-        final List<Digest> digests = digests(decoder);
-        final long framesOffset = (long) decoder.limit() + FramesReadDecoder.framesHeaderLength();
+        final List<Digest> digests = digests(message, length);
+        final int framesOffset = framesOffset(digests.size());
         final List<byte[]> frames = new ArrayList<>();
-        if (framesOffset >= 0 && length - framesOffset == (long) digests.size() * LatticeFrame.LENGTH) {
+        if (length - framesOffset == digests.size() * LatticeFrame.LENGTH) {
             for (int i = 0; i < digests.size(); i++) {
                 frames.add(new byte[LatticeFrame.LENGTH]);
-                message.getBytes((int) framesOffset + i * LatticeFrame.LENGTH, frames.getLast());
+                message.getBytes(framesOffset + i * LatticeFrame.LENGTH, frames.getLast());
             }
         }
         final Hasher unused = HASHERS.poll();

@@ -149,9 +149,13 @@ class FrameMessages {
 
     /** Returns the permission that a user needs for a request. */
     static Permission.Kind permission(final DirectBuffer message) {
-        return new MessageHeaderDecoder().wrap(message, 0).templateId() == PutFramesDecoder.TEMPLATE_ID
+        final io.venation.codec.node.MessageHeaderDecoder header = new io.venation.codec.node.MessageHeaderDecoder().wrap(message, 0);
+        if (header.templateId() != PutFramesDecoder.TEMPLATE_ID) {
+            return Permission.Kind.STORE_READ;
+        }
+        return new PutFramesDecoder().wrapAndApplyHeader(message, 0, header).isMarksRaw() == BooleanType.F.value()
                 ? Permission.Kind.STORE_WRITE
-                : Permission.Kind.STORE_READ;
+                : Permission.Kind.OPERATE; // marks may use the reserve of the disks
     }
 
     /** Returns whether a message requests something. The others are answers, or messages between members. */

@@ -205,7 +205,8 @@ final class GuestAdmission {
                 sendList(from.digest(), output, NodeClient.digest(request::getAfter));
             }
             case FramesReadDecoder.TEMPLATE_ID -> {
-                if (!requested.containsAll(FrameAnswer.digests(message))) {
+                final List<Digest> sent = FrameAnswer.digests(message, length);
+                if (sent.isEmpty() || !requested.containsAll(sent)) {
                     throw new IOException("a guest has sent a frame that this node has not requested");
                 }
                 store.messages().receive(from.digest(), output, message, length);

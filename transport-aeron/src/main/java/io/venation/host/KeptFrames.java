@@ -125,6 +125,7 @@ final class KeptFrames implements AutoCloseable {
                     }
                 });
         scrub = scrubFromAnywhere();
+        releaseSoon(); // the last run can have ended before it has done that
     }
 
     private void lose(final Digest frame) {
@@ -147,11 +148,10 @@ final class KeptFrames implements AutoCloseable {
         return disk.hasFailed();
     }
 
-    /** Returns the free space without the reserve for the ledger and for sweeps. It is negative if a part of the reserve is in use. */
+    /** Returns the space for more frames. The reserve for the ledger and for sweeps does not count. */
     long roomBytes() {
-        return directory.getUsableSpace()
-                - Math.min(RESERVE_BYTES, directory.getTotalSpace() / 8)
-                - count() * LatticeFrame.LENGTH / MARKS_DIVISOR;
+        final long reserve = Math.min(RESERVE_BYTES, directory.getTotalSpace() / 8) + count() * LatticeFrame.LENGTH / MARKS_DIVISOR;
+        return Math.max(0, directory.getUsableSpace() - reserve) + disk.reusableCount() * LatticeFrame.LENGTH;
     }
 
     /** Returns whether more frames fit on the disk. */
@@ -351,6 +351,9 @@ final class KeptFrames implements AutoCloseable {
 
     /** Frees frames. */
     void free(final Collection<Digest> frames) {
+        if (frames.isEmpty()) {
+            return;
+        }
         writeBatch();
         disk.free(Set.copyOf(frames)); // can fail, and the frames are not durable then
         for (final Digest frame : frames) {
@@ -361,7 +364,11 @@ final class KeptFrames implements AutoCloseable {
         if (listed != null) {
             listed.removeAll(frames);
         }
-        if (!frames.isEmpty() && !isReleasing) {
+        releaseSoon();
+    }
+
+    private void releaseSoon() {
+        if (!isReleasing) {
             isReleasing = true;
             thread.after(RELEASE_MS, this::release);
         }
@@ -370,7 +377,7 @@ final class KeptFrames implements AutoCloseable {
     /** Gives the space of the freed frames back to the file system, so that {@link #roomBytes} contains it. */
     private void release() {
         isReleasing = false; // the next call can fail
-        if (!forces.isShutdown() && disk.releaseSpace(RELEASE_COUNT)) {
+        if (!forces.isShutdown() && !hasFailed() && disk.releaseSpace(RELEASE_COUNT)) {
             isReleasing = true;
             thread.run(this::release);
         }

@@ -100,6 +100,11 @@ final class NetworkStore implements FrameHost, StoreAccess {
     private long startHeight = Long.MAX_VALUE;
 
     private CertifiedMap entries;
+
+    /** Frames that are on their way from users to this disk. */
+    private int ownCount;
+
+    private final SharedReads reads = new SharedReads();
     /** Shards whose wanted frames another thread reads. */
     private final Set<Integer> markedShards = new HashSet<>();
 
@@ -353,7 +358,7 @@ final class NetworkStore implements FrameHost, StoreAccess {
 
     @Override
     public boolean hasRoom(final int count) {
-        return disk.hasRoom(count + copies.waitingCount());
+        return disk.hasRoom(count + copies.waitingCount() + ownCount);
     }
 
     @Override
@@ -373,7 +378,9 @@ final class NetworkStore implements FrameHost, StoreAccess {
 
     @Override
     public void free(final Collection<Digest> frames) {
-        disk.free(frames);
+        if (!disk.hasFailed()) { // the node must still give its shards to others
+            disk.free(frames);
+        }
     }
 
     @Override
@@ -386,7 +393,9 @@ final class NetworkStore implements FrameHost, StoreAccess {
                 }
             };
             if (source.equals(self)) {
+                ownCount++;
                 provide(frame, bytes -> {
+                    ownCount--;
                     if (bytes != null) {
                         disk.write(frame, bytes);
                     }
@@ -488,7 +497,7 @@ final class NetworkStore implements FrameHost, StoreAccess {
         order(holders, owner::isAlive, transfers::load);
         final boolean isOnlyHolder =
                 holders.isEmpty() && read != null && read.height() >= startHeight && node.hasPersisted();
-        readFrom(holders, frame, bytes -> {
+        reads.read(frame, found -> readFrom(holders, frame, found), bytes -> {
             if (bytes == null && !isOnlyHolder && System.nanoTime() - openedNs < connectNs) {
                 thread.after(READ_MS, () -> read(frame, startNs, then));
             } else {

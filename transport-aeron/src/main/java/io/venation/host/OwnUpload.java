@@ -67,6 +67,9 @@ final class OwnUpload {
     /** Secrets of the uploads that can be open in the ledger. */
     private final Set<Digest> secrets = new HashSet<>();
 
+    /** Those of them whose first command has had no answer. It can still arrive. */
+    private final Set<Digest> unanswered = new HashSet<>();
+
     private boolean hasForgotten;
     private boolean isAfterFailure;
     /** Null if there is none. */
@@ -185,6 +188,7 @@ final class OwnUpload {
         try {
             sweep = access.submit(StoreCommand.open(secret));
         } catch (final IOException e) {
+            unanswered.add(secret);
             throw new UncheckedIOException(e);
         }
         if (sweep == StoreLedger.REFUSED) {
@@ -280,11 +284,13 @@ final class OwnUpload {
     }
 
     /** Implements {@link DistributedCAM#endUploads}. */
-    void endAll(final StoreAccess other) throws IOException {
+    boolean endAll(final StoreAccess other) throws IOException {
         for (final Digest secret : List.copyOf(secrets)) {
-            other.submit(StoreCommand.abort(secret));
-            secrets.remove(secret);
+            if (other.submit(StoreCommand.abort(secret)) != StoreLedger.REFUSED || !unanswered.contains(secret)) {
+                secrets.remove(secret);
+            }
         }
+        return secrets.isEmpty();
     }
 
     /** Ends the upload without a root. */

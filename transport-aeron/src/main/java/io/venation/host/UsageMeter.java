@@ -50,7 +50,7 @@ final class UsageMeter {
 
     /** Returns the bytes that this node can store, used or free. Other programs need some space too. If the disk has failed, returns 0. */
     long capacity() {
-        return disk.hasFailed() ? 0 : disk.count() * LatticeFrame.LENGTH + Math.max(0, disk.roomBytes()) / 10 * 9;
+        return disk.hasFailed() ? 0 : disk.count() * LatticeFrame.LENGTH + disk.roomBytes() / 10 * 9;
     }
 
     /**

@@ -715,7 +715,7 @@ public final class VenationNode implements AutoCloseable {
         return context.usesStore;
     }
 
-    private NetworkStore requireStore() {
+    NetworkStore requireStore() {
         if (store == null) {
             throw new IllegalStateException("the node was launched without NodeContext.store()");
         }

@@ -390,6 +390,15 @@ final class GatewayTest {
         }
     }
 
+    @Test
+    void shouldNotSendAKnownListingAgain() throws IOException {
+        final String known = "If-None-Match: " + get("my-site", "/docs/").header("ETag");
+
+        assertStatus(304, get("my-site", "/docs/", known));
+        assertStatus(200, get("my-site", "/docs/?json", known));
+        assertStatus(200, get("my-site", "/?source", known));
+    }
+
     /** The commands in a listing must work as they are. */
     @Test
     void shouldShowHowToCopyASite() throws IOException {

@@ -19,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +99,7 @@ final class NetworkStoreCommandTest {
             assertTrue(succeed("snapshot", "list").contains("site"));
             assertTrue(page("site", "/inner/a.txt").endsWith("\r\n\r\ntext"));
             assertTrue(page("other", "/").startsWith("HTTP/1.1 404"));
+            copyAsTheListingTells();
             syncBothWays();
             final long before = kept();
             succeed("store", "rm", root);
@@ -109,6 +112,23 @@ final class NetworkStoreCommandTest {
         }
         assertFails("frames of a network", CommandRun.of("store", "sweep", "--store", path("node/frames")));
         assertFails("", run("node", "store", "ls"));
+    }
+
+    /** Runs the commands in a listing, with a change of the files between them. */
+    private void copyAsTheListingTells() throws IOException {
+        final Matcher command = Pattern.compile("venation (.*?)(?:</pre>)?\n").matcher(page("site", "/?source"));
+        for (int i = 0; i < 2; i++) {
+            assertTrue(command.find());
+            final CommandRun run = CommandRun.of(command.group(1).replace(" site ", " " + path("fork") + " ").replaceAll("'|&#39;", "").split(" "));
+            assertEquals(0, run.exitCode(), run::toString);
+            Files.writeString(folder.resolve("fork/inner/a.txt"), "changed");
+        }
+
+        assertTrue(succeed("snapshot", "diff", "site", "NAME").contains("inner/a.txt"));
+        assertTrue(succeed("store", "stat").contains("roots"));
+        succeed("snapshot", "restore", "NAME", path("restored"));
+        assertEquals("changed", Files.readString(folder.resolve("restored/inner/a.txt")));
+        succeed("snapshot", "rm", "NAME");
     }
 
     private CommandRun sync(final String... words) {

@@ -475,7 +475,7 @@ final class DistributedCAMTest {
         try (DistributedCAM cam = node.cam()) {
             cam.sweep();
             assertEquals(1, StoreLedger.read(access.ledger()::get, null).limit());
-            cam.endUploads(lost);
+            assertTrue(cam.endUploads(lost));
             cam.sweep();
             assertEquals(3, StoreLedger.read(access.ledger()::get, null).limit());
         }

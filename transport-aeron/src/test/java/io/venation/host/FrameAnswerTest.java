@@ -3,6 +3,7 @@ package io.venation.host;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.cam.StoreNode;
 import io.venation.frame.LatticeFrame;
@@ -84,6 +85,20 @@ final class FrameAnswerTest {
                 verified(Arrays.copyOf(message, message.length - 1)).getLast().frame());
     }
 
+    /** An exception would end the thread that reads the connection. */
+    @Test
+    void shouldAcceptOnlyRightFramesOfAChangedMessage() {
+        final byte[] message = messages(List.of(right, answer())).getFirst();
+        for (int i = 0; i < 5_000; i++) {
+            final byte[] changed = Arrays.copyOf(message, random.nextBoolean() ? message.length : random.nextInt(8, 100));
+            changed[random.nextInt(Math.min(changed.length, 90))] = (byte) random.nextInt();
+            System.arraycopy(message, 2, changed, 2, 2); // the caller has checked the template
+            for (final FrameAnswer answer : verified(changed)) {
+                assertTrue(answer.frame() == null || Digest.of(answer.frame()).equals(answer.digest()));
+            }
+        }
+    }
+
     /** A user offers a frame, and answers the request for it. Returns what the cache of the node has then. */
     private byte[] cachedAfter(final FrameAnswer answer, final FrameMessages receiver) {
         final MessageOutput user = new MessageOutput() {
@@ -122,7 +137,7 @@ final class FrameAnswerTest {
             List<FrameAnswer> frames(final DirectBuffer message, final int length) {
                 final byte[] frame = new byte[LatticeFrame.LENGTH];
                 message.getBytes(length - frame.length, frame);
-                thread.run(() -> uploads.keep(FrameAnswer.digests(message).getFirst(), frame));
+                thread.run(() -> uploads.keep(FrameAnswer.digests(message, length).getFirst(), frame));
                 return super.frames(message, length);
             }
         };

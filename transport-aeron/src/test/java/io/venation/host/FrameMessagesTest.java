@@ -1,11 +1,15 @@
 package io.venation.host;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.codec.node.BooleanType;
 import io.venation.codec.node.DiskUsageEncoder;
 import io.venation.codec.node.FramesReadEncoder;
 import io.venation.codec.node.GetDiskUsageEncoder;
+import io.venation.codec.node.PutFramesEncoder;
+import io.venation.security.Permission;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -23,5 +27,16 @@ final class FrameMessagesTest {
         assertTrue(FrameMessages.isOfMember(request));
         assertTrue(FrameMessages.isOfMember(answer));
         assertFalse(FrameMessages.isOfMember(frame));
+    }
+
+    /** A writer could otherwise fill the reserve that the ledger and the sweeps need. */
+    @Test
+    void shouldAcceptMarksOnlyFromOperators() {
+        assertEquals(Permission.Kind.STORE_WRITE, FrameMessages.permission(put(BooleanType.F)));
+        assertEquals(Permission.Kind.OPERATE, FrameMessages.permission(put(BooleanType.T)));
+    }
+
+    private static DirectBuffer put(final BooleanType isMarks) {
+        return new UnsafeBuffer(Requests.encode((buffer, header) -> new PutFramesEncoder().wrapAndApplyHeader(buffer, 0, header).isMarks(isMarks)));
     }
 }

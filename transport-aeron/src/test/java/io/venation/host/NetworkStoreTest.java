@@ -8,12 +8,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.aeron.FreePort;
+import io.venation.cam.ReceiptSharding;
 import io.venation.cam.Shard;
+import io.venation.cam.ShardLoads;
 import io.venation.cam.ShardMap;
 import io.venation.cam.ShardStatus;
+import io.venation.cam.StorageNode;
 import io.venation.cam.StoreCommand;
 import io.venation.cam.StoreLedger;
 import io.venation.cli.StoreDiskTest;
+import io.venation.codec.node.BooleanType;
+import io.venation.codec.node.ReadFramesEncoder;
 import io.venation.frame.LatticeFrame;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
@@ -33,6 +38,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,10 +48,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.agrona.IoUtil;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -438,15 +446,44 @@ final class NetworkStoreTest {
         final VenationNode first = launch(context(1, null).copies(1));
         final Digest root = put(first, contents);
         final VenationNode second = launch(2, first.invite(TimeUnit.HOURS.toMillis(1)));
-        while (second.status().join().stored().frameCount() == 0) {
+        ShardMap map = map(first);
+        final List<StorageNode> both = nodes.stream().map(node -> new StorageNode(node.id().digest(), "", 1L << 40)).toList();
+        while (map.shards().stream().anyMatch(Shard::isChanging) || ReceiptSharding.plan(map, both, ShardLoads.NONE) != map) {
             TimeUnit.MILLISECONDS.sleep(50);
+            map = map(first);
         }
-        awaitHolders(first, 1);
+        assertTrue(map.shards().stream().allMatch(shard -> shard.holders().size() == 1));
+        assertAnswersNodesOnlyItself(first, second);
 
         second.close();
         launch(context(2, null).copies(2));
         awaitHolders(first, 2);
         assertArrayEquals(contents, read(first, root));
+    }
+
+    /** Requests a frame that only the other node has, first as a node does, and then as a user does. */
+    private void assertAnswersNodesOnlyItself(final VenationNode asked, final VenationNode other) throws Exception {
+        final byte[] file = new byte[8];
+        Digest frame;
+        do {
+            ByteBuffer.wrap(file).putLong(ByteBuffer.wrap(file).getLong() + 1);
+            frame = put(other, file);
+        } while (map(other).holders(map(other).shardOf(frame)).contains(asked.id().digest()));
+        final byte[] digests = FrameMessages.encode(List.of(frame));
+        for (final BooleanType isLocal : List.of(BooleanType.T, BooleanType.F)) {
+            final byte[] request = Requests.encode((buffer, header) -> new ReadFramesEncoder()
+                    .wrapAndApplyHeader(buffer, 0, header)
+                    .isLocal(isLocal)
+                    .putDigests(digests, 0, digests.length));
+            final CompletableFuture<byte[]> answer = new CompletableFuture<>();
+            asked.requireStore().messages().receive(other.id().digest(), answer::complete, new UnsafeBuffer(request), request.length);
+            final byte[] found = FrameAnswer.verified(new UnsafeBuffer(answer.join()), answer.join().length).getFirst().frame();
+            assertEquals(isLocal == BooleanType.F, found != null);
+        }
+    }
+
+    private static ShardMap map(final VenationNode node) throws IOException {
+        return StoreLedger.read(node.requireStore().ledger()::get, null).map();
     }
 
     @Test
