@@ -162,7 +162,8 @@ final class Segment implements AutoCloseable {
 
     /** Frees the disk space of the frames in consecutive slots. They then read as zeroes. */
     boolean release(final int slot, final int count) {
-        return FileHole.punch(path, framesOffset + (long) slot * LatticeFrame.LENGTH, (long) count * LatticeFrame.LENGTH);
+        return FileHole.punch(
+                path, framesOffset + (long) slot * LatticeFrame.LENGTH, (long) count * LatticeFrame.LENGTH);
     }
 
     /** Marks the segment for the next force. Call this after every write and before the position is published. */

@@ -186,7 +186,8 @@ final class ReceiptShardingTest {
         network.load(new ShardLoads(TERABYTE / 10, List.of(), List.of()));
         network.grow(6);
         assertTrue(network.plan());
-        assertTrue(network.map().shards().stream().anyMatch(shard -> node(5).node().equals(shard.joining())));
+        assertTrue(
+                network.map().shards().stream().anyMatch(shard -> node(5).node().equals(shard.joining())));
 
         network.put(node(5, "", capacity));
 

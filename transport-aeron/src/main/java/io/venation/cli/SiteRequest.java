@@ -177,7 +177,8 @@ final class SiteRequest {
         final Consumer<PrintWriter> writing =
                 isJson ? listing::writeJson : out -> listing.writeHtml(site, address, names, isSource, out);
         final CRC32C checksum = new CRC32C(); // tells the forms of the same directory apart
-        final DataOutputStream counter = new DataOutputStream(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
+        final DataOutputStream counter =
+                new DataOutputStream(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
         write(writing, counter);
         final String tag = "\"" + directory.root() + "-" + Long.toHexString(checksum.getValue()) + "\"";
         headers.set("ETag", tag);

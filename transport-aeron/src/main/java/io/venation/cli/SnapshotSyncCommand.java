@@ -394,12 +394,15 @@ final class SnapshotSyncCommand extends StorageCommand {
             if (frame == FrameSource.NOT_FOUND) {
                 return false;
             }
-            final Snapshot snapshot = RootKind.of(frame) == RootKind.DIRECTORY ? Snapshots.read(store, kernels(), DigestAlgorithm.BLAKE3, root) : null;
+            final Snapshot snapshot = RootKind.of(frame) == RootKind.DIRECTORY
+                    ? Snapshots.read(store, kernels(), DigestAlgorithm.BLAKE3, root)
+                    : null;
             if (snapshot == null) {
                 return store.pin(digest);
             }
             new SnapshotWriter(store, kernels(), DigestAlgorithm.BLAKE3).requireValid(snapshot.name());
-            return root.equals(store.names().orElseThrow().get(snapshot.name())) || store.pinSnapshot(digest, snapshot.name(), false);
+            return root.equals(store.names().orElseThrow().get(snapshot.name()))
+                    || store.pinSnapshot(digest, snapshot.name(), false);
         }
     }
 

@@ -107,7 +107,8 @@ record FrameAnswer(Digest digest, byte[] frame) {
     /** Returns the digests in a message. There is none if the message is invalid. */
     static List<Digest> digests(final DirectBuffer message, final int length) {
         try {
-            final FramesReadDecoder decoder = new FramesReadDecoder().wrapAndApplyHeader(new UnsafeBuffer(message, 0, length), 0, new MessageHeaderDecoder());
+            final FramesReadDecoder decoder = new FramesReadDecoder()
+                    .wrapAndApplyHeader(new UnsafeBuffer(message, 0, length), 0, new MessageHeaderDecoder());
             return FrameMessages.digests(decoder.digestsLength(), MESSAGE_LIMIT, decoder::getDigests);
         } catch (final IllegalArgumentException | IndexOutOfBoundsException e) {
             return List.of();

@@ -149,7 +149,8 @@ class FrameMessages {
 
     /** Returns the permission that a user needs for a request. */
     static Permission.Kind permission(final DirectBuffer message) {
-        final io.venation.codec.node.MessageHeaderDecoder header = new io.venation.codec.node.MessageHeaderDecoder().wrap(message, 0);
+        final io.venation.codec.node.MessageHeaderDecoder header =
+                new io.venation.codec.node.MessageHeaderDecoder().wrap(message, 0);
         if (header.templateId() != PutFramesDecoder.TEMPLATE_ID) {
             return Permission.Kind.STORE_READ;
         }

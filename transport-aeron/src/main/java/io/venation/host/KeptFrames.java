@@ -150,7 +150,8 @@ final class KeptFrames implements AutoCloseable {
 
     /** Returns the space for more frames. The reserve for the ledger and for sweeps does not count. */
     long roomBytes() {
-        final long reserve = Math.min(RESERVE_BYTES, directory.getTotalSpace() / 8) + count() * LatticeFrame.LENGTH / MARKS_DIVISOR;
+        final long reserve =
+                Math.min(RESERVE_BYTES, directory.getTotalSpace() / 8) + count() * LatticeFrame.LENGTH / MARKS_DIVISOR;
         return Math.max(0, directory.getUsableSpace() - reserve) + disk.reusableCount() * LatticeFrame.LENGTH;
     }
 

@@ -119,7 +119,10 @@ final class NetworkStoreCommandTest {
         final Matcher command = Pattern.compile("venation (.*?)(?:</pre>)?\n").matcher(page("site", "/?source"));
         for (int i = 0; i < 2; i++) {
             assertTrue(command.find());
-            final CommandRun run = CommandRun.of(command.group(1).replace(" site ", " " + path("fork") + " ").replaceAll("'|&#39;", "").split(" "));
+            final CommandRun run = CommandRun.of(command.group(1)
+                    .replace(" site ", " " + path("fork") + " ")
+                    .replaceAll("'|&#39;", "")
+                    .split(" "));
             assertEquals(0, run.exitCode(), run::toString);
             Files.writeString(folder.resolve("fork/inner/a.txt"), "changed");
         }

@@ -90,7 +90,8 @@ final class FrameAnswerTest {
     void shouldAcceptOnlyRightFramesOfAChangedMessage() {
         final byte[] message = messages(List.of(right, answer())).getFirst();
         for (int i = 0; i < 5_000; i++) {
-            final byte[] changed = Arrays.copyOf(message, random.nextBoolean() ? message.length : random.nextInt(8, 100));
+            final byte[] changed =
+                    Arrays.copyOf(message, random.nextBoolean() ? message.length : random.nextInt(8, 100));
             changed[random.nextInt(Math.min(changed.length, 90))] = (byte) random.nextInt();
             System.arraycopy(message, 2, changed, 2, 2); // the caller has checked the template
             for (final FrameAnswer answer : verified(changed)) {
@@ -137,7 +138,8 @@ final class FrameAnswerTest {
             List<FrameAnswer> frames(final DirectBuffer message, final int length) {
                 final byte[] frame = new byte[LatticeFrame.LENGTH];
                 message.getBytes(length - frame.length, frame);
-                thread.run(() -> uploads.keep(FrameAnswer.digests(message, length).getFirst(), frame));
+                thread.run(
+                        () -> uploads.keep(FrameAnswer.digests(message, length).getFirst(), frame));
                 return super.frames(message, length);
             }
         };

@@ -37,6 +37,7 @@ final class FrameMessagesTest {
     }
 
     private static DirectBuffer put(final BooleanType isMarks) {
-        return new UnsafeBuffer(Requests.encode((buffer, header) -> new PutFramesEncoder().wrapAndApplyHeader(buffer, 0, header).isMarks(isMarks)));
+        return new UnsafeBuffer(Requests.encode((buffer, header) ->
+                new PutFramesEncoder().wrapAndApplyHeader(buffer, 0, header).isMarks(isMarks)));
     }
 }

@@ -447,8 +447,11 @@ final class NetworkStoreTest {
         final Digest root = put(first, contents);
         final VenationNode second = launch(2, first.invite(TimeUnit.HOURS.toMillis(1)));
         ShardMap map = map(first);
-        final List<StorageNode> both = nodes.stream().map(node -> new StorageNode(node.id().digest(), "", 1L << 40)).toList();
-        while (map.shards().stream().anyMatch(Shard::isChanging) || ReceiptSharding.plan(map, both, ShardLoads.NONE) != map) {
+        final List<StorageNode> both = nodes.stream()
+                .map(node -> new StorageNode(node.id().digest(), "", 1L << 40))
+                .toList();
+        while (map.shards().stream().anyMatch(Shard::isChanging)
+                || ReceiptSharding.plan(map, both, ShardLoads.NONE) != map) {
             TimeUnit.MILLISECONDS.sleep(50);
             map = map(first);
         }
@@ -468,7 +471,9 @@ final class NetworkStoreTest {
         do {
             ByteBuffer.wrap(file).putLong(ByteBuffer.wrap(file).getLong() + 1);
             frame = put(other, file);
-        } while (map(other).holders(map(other).shardOf(frame)).contains(asked.id().digest()));
+        } while (map(other)
+                .holders(map(other).shardOf(frame))
+                .contains(asked.id().digest()));
         final byte[] digests = FrameMessages.encode(List.of(frame));
         for (final BooleanType isLocal : List.of(BooleanType.T, BooleanType.F)) {
             final byte[] request = Requests.encode((buffer, header) -> new ReadFramesEncoder()
@@ -476,8 +481,12 @@ final class NetworkStoreTest {
                     .isLocal(isLocal)
                     .putDigests(digests, 0, digests.length));
             final CompletableFuture<byte[]> answer = new CompletableFuture<>();
-            asked.requireStore().messages().receive(other.id().digest(), answer::complete, new UnsafeBuffer(request), request.length);
-            final byte[] found = FrameAnswer.verified(new UnsafeBuffer(answer.join()), answer.join().length).getFirst().frame();
+            asked.requireStore()
+                    .messages()
+                    .receive(other.id().digest(), answer::complete, new UnsafeBuffer(request), request.length);
+            final byte[] found = FrameAnswer.verified(new UnsafeBuffer(answer.join()), answer.join().length)
+                    .getFirst()
+                    .frame();
             assertEquals(isLocal == BooleanType.F, found != null);
         }
     }
