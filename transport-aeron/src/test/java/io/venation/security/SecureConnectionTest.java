@@ -543,9 +543,10 @@ class SecureConnectionTest {
             return null;
         });
         Thread.ofPlatform().start(flood);
+        int clientCount = 1; // the last one. The listener would refuse more clients than its limit
         do {
             connect(null).awaitReady();
-        } while (!flood.isDone());
+        } while (!flood.isDone() && ++clientCount < SecureListener.CLIENT_LIMIT);
         flood.get();
         connect(null).awaitReady(); // the listener accepts connections in their order, so it has accepted all strangers
         assertTrue(listener.handshakeCount() <= OpenHandshakes.LIMIT);
