@@ -103,6 +103,11 @@ public final class FrameLoader {
         source.expect(digests, stride, count);
     }
 
+    /** Calls {@link FrameSource#expectNode}. */
+    void expectNode(final long digest) {
+        source.expectNode(digest);
+    }
+
     private void receive(final int index, final long frame) {
         OffHeap.copy(frame, target + (long) index * LatticeFrame.LENGTH, LatticeFrame.LENGTH);
         received |= 1L << index;

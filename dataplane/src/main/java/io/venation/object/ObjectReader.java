@@ -174,6 +174,7 @@ public final class ObjectReader {
         if (offset == lastEnd) { // the caller reads one part after the other
             final int next = first + count;
             loader.expect(ObjectLayout.referenceDigest(node, next), REFERENCE_LENGTH, ObjectLayout.count(node) - next);
+            expectNextNode(offset);
         }
         if (loader.isVerifying()) {
             loader.load(ObjectLayout.referenceDigest(node, first), REFERENCE_LENGTH, count, frames.address());
@@ -195,5 +196,16 @@ public final class ObjectReader {
         }
         lastEnd = offset + done;
         return done;
+    }
+
+    /** Tells the source which node follows that of an offset. Otherwise a remote source would pause after each node. */
+    private void expectNextNode(final long offset) {
+        if (cursor.rootLevel() > 1) {
+            final long parent = cursor.node(2);
+            final int next = NodeCursor.indexOf(parent, offset - cursor.start(2)) + 1;
+            if (next < ObjectLayout.count(parent)) {
+                loader.expectNode(ObjectLayout.referenceDigest(parent, next));
+            }
+        }
     }
 }

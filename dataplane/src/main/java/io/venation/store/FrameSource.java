@@ -65,6 +65,13 @@ public interface FrameSource {
     default void expect(final long digests, final int stride, final int count) {}
 
     /**
+     * Continues the last call of {@link #expect}. The caller will then probably need a node, and the frames to which it refers.
+     *
+     * @param digest absolute address of the node's digest. It may change after the call.
+     */
+    default void expectNode(final long digest) {}
+
+    /**
      * Provides many frames, in any order, and skips missing ones. A remote source requests all of them at once, which
      * takes one round trip in total instead of one per frame.
      *

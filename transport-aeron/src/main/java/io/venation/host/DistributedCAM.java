@@ -381,6 +381,11 @@ public final class DistributedCAM implements RootedStore {
         reads.expect(digests, stride, count);
     }
 
+    @Override
+    public void expectNode(final long node) {
+        reads.expectNode(Digest.read(node));
+    }
+
     /**
      * Returns whether this upload has offered a frame. If another upload has stored it, it can be garbage, and a sweep may be about to free
      * it. So each upload must offer all of its frames.

@@ -2,6 +2,7 @@ package io.venation.host;
 
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
+import io.venation.graph.NodeKinds;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.store.FrameStore;
@@ -12,6 +13,7 @@ import java.lang.foreign.Arena;
 import java.lang.ref.Reference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,7 +39,13 @@ final class ParallelReads {
     /** Frames that are on their way. */
     private final Set<Digest> requested = new HashSet<>();
     /** Frames that the reader will probably need next. */
-    private final Queue<Digest> expected = new ArrayDeque<>();
+    private final Deque<Digest> expected = new ArrayDeque<>();
+
+    /** The node of the last {@link #expectNode}, or null. */
+    private Digest nextNode;
+
+    /** The frames to which it refers. Null until it has arrived. */
+    private List<Digest> belowNextNode;
     /** The last frames that have arrived. The reader has not needed all of them yet. */
     private final Map<Digest, byte[]> recent = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
@@ -58,6 +66,28 @@ final class ParallelReads {
         for (int i = 0; i < Math.min(count, WINDOW); i++) {
             expected.add(Digest.read(digests + (long) i * stride));
         }
+    }
+
+    /** Implements {@link FrameStore#expectNode}. */
+    void expectNode(final Digest node) {
+        if (!node.equals(nextNode)) {
+            nextNode = node;
+            belowNextNode = null;
+            expected.addFirst(node);
+        }
+        final byte[] bytes = recent.remove(node);
+        if (bytes == null) {
+            return;
+        }
+        recent.put(node, bytes); // now it is the last one that the map would drop
+        if (belowNextNode == null) {
+            belowNextNode = new ArrayList<>();
+            OffHeap.put(frame, bytes, 0, LatticeFrame.LENGTH);
+            if (NodeKinds.hasReferences(frame)) {
+                NodeKinds.references(frame, (target, kind, level, length) -> belowNextNode.add(Digest.read(target)));
+            }
+        }
+        expected.addAll(belowNextNode.subList(0, Math.clamp(WINDOW - expected.size(), 0, belowNextNode.size())));
     }
 
     /** Implements {@link FrameStore#fetch}. */

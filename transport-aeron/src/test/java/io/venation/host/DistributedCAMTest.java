@@ -28,6 +28,7 @@ import io.venation.snapshot.SnapshotWriter;
 import io.venation.snapshot.Snapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.nio.channels.Channels;
@@ -40,6 +41,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -330,6 +332,34 @@ final class DistributedCAMTest {
         assertTrue(requested.size() >= contents.length / LatticeFrame.LENGTH, () -> requested.size() + " frames");
         assertEquals(Set.copyOf(requested).size(), requested.size());
         assertTrue(requests.size() < requested.size() / 4, () -> requests.size() + " requests");
+    }
+
+    @Test
+    void shouldStayAheadOfAReaderAtTheEndOfEachNode() throws IOException {
+        final Digest root = NetworkStoreTest.put(node, contents);
+        final List<Digest> requested = new ArrayList<>();
+        final List<Integer> counts = new ArrayList<>(); // of the requested frames, after each part
+        final int partLength = 10_000;
+        try (DistributedCAM cam = new DistributedCAM(new Passing() {
+            @Override
+            public void read(final List<Digest> frames, final BiConsumer<Digest, byte[]> then) {
+                requested.addAll(frames);
+                final Semaphore arrived = new Semaphore(0);
+                super.read(frames, then.andThen((found, bytes) -> arrived.release()));
+                arrived.acquireUninterruptibly(frames.size()); // so the result does not depend on timing
+            }
+        })) {
+            final ObjectReader reader = ObjectReader.trusting(cam);
+            reader.open(root);
+            for (int offset = 0; offset < contents.length; offset += partLength) {
+                reader.transferTo(offset, partLength, Channels.newChannel(OutputStream.nullOutputStream()));
+                counts.add(requested.size());
+            }
+        }
+        for (int part = 10; part < counts.size(); part++) {
+            final int needed = requested.size() * part / counts.size();
+            assertTrue(counts.get(part) >= Math.min(needed + 32, requested.size()), counts::toString);
+        }
     }
 
     /** A user removes a file, and a sweep frees its frames, after the check has found them. */
