@@ -198,7 +198,7 @@ public final class ObjectReader {
         return done;
     }
 
-    /** Tells the source which node follows that of an offset. Otherwise a remote source would pause after each node. */
+    /** Announces the node of level 1 after the one that contains an offset. Otherwise a remote source would pause after each node. */
     private void expectNextNode(final long offset) {
         if (cursor.rootLevel() > 1) {
             final long parent = cursor.node(2);

@@ -65,7 +65,8 @@ public interface FrameSource {
     default void expect(final long digests, final int stride, final int count) {}
 
     /**
-     * Continues the last call of {@link #expect}. The caller will then probably need a node, and the frames to which it refers.
+     * Announces a node that the caller will probably read after the frames of the last {@link #expect}. The source can request the node and
+     * its children in advance.
      *
      * @param digest absolute address of the node's digest. It may change after the call.
      */

@@ -430,7 +430,7 @@ public final class MappedFrameStore implements LocalStore {
      * Gives the space of freed frames back to the file system. Otherwise {@link #free} keeps it for the next frames. Can force the store.
      *
      * @param limit most frames for this call.
-     * @return whether another call can release more. It cannot if the file system has no holes.
+     * @return whether another call can release more. False if the file system does not support holes in files.
      */
     public boolean releaseSpace(final int limit) {
         assert owner.isCurrent();

@@ -160,7 +160,7 @@ final class Segment implements AutoCloseable {
         return StoreFiles.read(channel(), frames, framesOffset + (long) slot * LatticeFrame.LENGTH);
     }
 
-    /** Frees the disk space of the frames in consecutive slots. They then read as zeroes. */
+    /** Frees the disk space of the frames in consecutive slots. They then read as zeroes. Returns false if the file system cannot do that. */
     boolean release(final int slot, final int count) {
         return FileHole.punch(
                 path, framesOffset + (long) slot * LatticeFrame.LENGTH, (long) count * LatticeFrame.LENGTH);

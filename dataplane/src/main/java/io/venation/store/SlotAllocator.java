@@ -19,7 +19,7 @@ final class SlotAllocator {
     private final boolean isSparse;
     private final boolean hasHugePages;
 
-    /** So many free slots at the bottom of their stack use no space on the disk. */
+    /** Number of free slots, from the bottom of the stack, whose disk space is released. */
     private int releasedCount;
 
     private final SlotStack retired = new SlotStack();

@@ -171,9 +171,12 @@ final class NodeStartCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--public: add --ledger or --store, which guests can read");
         }
-        if (copies != null && (!store || copies < 1 || copies > ShardMap.COPY_LIMIT)) {
+        if (copies != null && !store) {
+            throw new ParameterException(spec.commandLine(), "--copies: add --store");
+        }
+        if (copies != null && (copies < 1 || copies > ShardMap.COPY_LIMIT)) {
             throw new ParameterException(
-                    spec.commandLine(), "--copies needs --store, and must be from 1 to " + ShardMap.COPY_LIMIT);
+                    spec.commandLine(), "--copies=" + copies + ": must be from 1 to " + ShardMap.COPY_LIMIT);
         }
         final LinePrinter printer = new LinePrinter(console);
         final NodeContext context = new NodeContext(node.directory())

@@ -52,7 +52,8 @@ import picocli.CommandLine.Parameters;
         description =
                 "Copy roots of the store SOURCE, and all frames reachable from them, to the store TARGET. Only frames that"
                         + " TARGET lacks are copied, and each is verified. Another process may write to SOURCE at the"
-                        + " same time. After an interruption, the same command continues.",
+                        + " same time. After an interruption, the same command continues. If TARGET is a network, the"
+                        + " command reads all frames from SOURCE each time, and sends only the missing ones.",
         footer = {
             "",
             "Examples:",
@@ -377,7 +378,7 @@ final class SnapshotSyncCommand extends StorageCommand {
         return sum.isComplete() ? VenationMain.EXIT_OK : VenationMain.EXIT_FAILURE;
     }
 
-    /** Copies a root into a network. A snapshot gets its name there, unless another snapshot has it. */
+    /** Copies a root into a network, and gives a snapshot its name there. Fails if another snapshot has this name. */
     private FetchResult publish(final ReplicaFetch fetch, final Digest root, final DistributedCAM store) {
         final FetchResult result = fetch.follow(root, null);
         store.force();

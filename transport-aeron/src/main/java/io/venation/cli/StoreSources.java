@@ -153,7 +153,7 @@ final class StoreSources implements AutoCloseable {
     /** Rejects a target that overlaps a source or uses another hash function for its digests. */
     void requireFit(final Path target, final Suite suite) throws IOException {
         for (final Source source : sources) {
-            if (source.frames() instanceof StoreReader) {
+            if (source.frames() instanceof StoreReader && !NodeKeyOption.isAddress(target)) {
                 SourcePaths.requireApart(SourcePaths.existing(RawText.path(source.name())), SourcePaths.target(target));
             }
             requireSame(target, suite, source.name(), source.suite());

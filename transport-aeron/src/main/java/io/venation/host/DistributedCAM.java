@@ -420,7 +420,8 @@ public final class DistributedCAM implements RootedStore {
      * free no frame that anybody has stored since their start.
      *
      * @param lost is closed, and no other thread uses it.
-     * @return false if an upload can still begin, because its command can be waiting at a node that is cut off.
+     * @return false if the ledger can still open an upload of {@code lost}, because a node that is cut off can hold its OPEN command. Call
+     *     this method again later.
      * @throws IOException if this connection fails too. Call this method again with the next one.
      */
     public boolean endUploads(final DistributedCAM lost) throws IOException {

@@ -38,7 +38,7 @@ import org.agrona.concurrent.SystemNanoClock;
  * That node can get a frame back if all required copies are damaged.
  *
  * <pre>
- *   ListFrames ─► FrameList ─► free the others, ReadFrames ─► FrameRead ─► disk      again after a minute
+ *   ListFrames ─► FrameList ─► free the others, ReadFrames ─► FramesRead ─► disk      again after a minute
  * </pre>
  *
  * <p>Thread-safe. A thread of its own does all work.

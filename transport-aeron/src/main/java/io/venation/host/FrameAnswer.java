@@ -104,7 +104,7 @@ record FrameAnswer(Digest digest, byte[] frame) {
         return message;
     }
 
-    /** Returns the digests in a message. There is none if the message is invalid. */
+    /** Returns up to four digests of a message. The list is empty if the message cannot be decoded. */
     static List<Digest> digests(final DirectBuffer message, final int length) {
         try {
             final FramesReadDecoder decoder = new FramesReadDecoder()

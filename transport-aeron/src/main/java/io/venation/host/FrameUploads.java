@@ -43,7 +43,7 @@ final class FrameUploads {
     private static final long GATHER_MS = 50;
 
     /** Most holders that need a frame: all of a shard, and a joining one. Further requests come from holders that cannot store it. */
-    private static final int REQUEST_LIMIT = ShardMap.COPY_LIMIT + 1;
+    private static final int COUNTED_REQUEST_LIMIT = ShardMap.COPY_LIMIT + 1;
 
     /** Frames that stay in memory: several holders need them, and users read some frames often. */
     private static final int RECENT_LIMIT = 4_096;
@@ -122,7 +122,7 @@ final class FrameUploads {
     /** Notes that a node gets a frame. A holder whose writes fail requests it again and again, so only the first requests count. */
     private void onProgress(final Digest frame) {
         final Offered offer = offered.get(frame);
-        if (offer != null && offer.requestCount++ < REQUEST_LIMIT) {
+        if (offer != null && offer.requestCount++ < COUNTED_REQUEST_LIMIT) {
             offer.users.forEach(user -> uploads.get(user).activeNs = System.nanoTime());
         }
     }
@@ -191,7 +191,7 @@ final class FrameUploads {
         } else if (System.nanoTime() - startNs < NetworkStore.START_NS) {
             thread.after(NetworkStore.READ_MS, () -> add(user, upload, startNs));
         } else {
-            forget(user, upload);
+            remove(user, upload);
             upload.result.completeExceptionally(new IOException("the node does not know the upload. Try again"));
         }
     }
@@ -254,7 +254,7 @@ final class FrameUploads {
             own.putCount--;
             isKnown = result instanceof Result.Duplicate;
             for (final Upload upload : batch) {
-                forget(user, upload);
+                remove(user, upload);
                 switch (result) {
                     case final Stored stored -> upload.result.complete(stored);
                     case final Result.Duplicate _ -> upload.result.complete(majority(frames.getFirst()));
@@ -265,12 +265,13 @@ final class FrameUploads {
         });
     }
 
+    /** Returns the copies that a duplicate put proves: a majority of the holders. */
     private Stored majority(final Digest frame) {
         final int holderCount = node.get().holders(frame).size();
         return new Stored(holderCount / 2 + 1, holderCount);
     }
 
-    private void forget(final User user, final Upload upload) {
+    private void remove(final User user, final Upload upload) {
         for (final Digest frame : upload.frames) {
             final List<User> users = offered.get(frame).users;
             users.remove(user);

@@ -51,7 +51,7 @@ final class KeptFrames implements AutoCloseable {
     /** Space that frames leave for the ledger of the node, which can be on the same disk. On small disks, an eighth of their size. */
     private static final long RESERVE_BYTES = 256 << 20;
 
-    /** Frames leave this part of their own length for the marks of sweeps. Each sweep needs 32 bytes for a frame, about 1/384. */
+    /** The node reserves 1/100 of the length of its frames for the marks of sweeps. One sweep needs 32 bytes per frame, which is 1/384. */
     private static final int MARKS_DIVISOR = 100;
 
     /** The frames that a sweep frees in this time share one force. */
@@ -125,7 +125,7 @@ final class KeptFrames implements AutoCloseable {
                     }
                 });
         scrub = scrubFromAnywhere();
-        releaseSoon(); // the last run can have ended before it has done that
+        releaseSoon(); // the previous process can have ended before it released the space
     }
 
     private void lose(final Digest frame) {
@@ -264,7 +264,7 @@ final class KeptFrames implements AutoCloseable {
     private SlotDigests listed() {
         writeBatch();
         if (listed == null || listed.count() != disk.frameCount()) {
-            listed = null; // the next call can fail
+            listed = null; // stays null if forEach throws
             final SlotDigests all = new SlotDigests();
             disk.forEach((address, receipt, frame) -> all.add(Digest.read(address)));
             listed = all;
@@ -377,7 +377,7 @@ final class KeptFrames implements AutoCloseable {
 
     /** Gives the space of the freed frames back to the file system, so that {@link #roomBytes} contains it. */
     private void release() {
-        isReleasing = false; // the next call can fail
+        isReleasing = false; // first, because releaseSpace can throw
         if (!forces.isShutdown() && !hasFailed() && disk.releaseSpace(RELEASE_COUNT)) {
             isReleasing = true;
             thread.run(this::release);

@@ -102,7 +102,7 @@ final class NetworkStore implements FrameHost, StoreAccess {
     private CertifiedMap entries;
 
     /** Frames that are on their way from users to this disk. */
-    private int ownCount;
+    private int arrivingCount;
 
     private final SharedReads reads = new SharedReads();
     /** Shards whose wanted frames another thread reads. */
@@ -233,8 +233,9 @@ final class NetworkStore implements FrameHost, StoreAccess {
     private void plan() {
         thread.after(READ_MS, this::plan);
         final ShardMap map = node.map();
-        final boolean hasMoved = map != plannedMap && map.shards().stream().noneMatch(Shard::isChanging);
-        if (hasMoved || System.nanoTime() - plannedNs >= PLAN_NS) {
+        final boolean isNewAndSettled =
+                map != plannedMap && map.shards().stream().noneMatch(Shard::isChanging);
+        if (isNewAndSettled || System.nanoTime() - plannedNs >= PLAN_NS) {
             plannedMap = map;
             plannedNs = System.nanoTime();
             plan.run(entries);
@@ -358,7 +359,7 @@ final class NetworkStore implements FrameHost, StoreAccess {
 
     @Override
     public boolean hasRoom(final int count) {
-        return disk.hasRoom(count + copies.waitingCount() + ownCount);
+        return disk.hasRoom(count + copies.waitingCount() + arrivingCount);
     }
 
     @Override
@@ -393,9 +394,9 @@ final class NetworkStore implements FrameHost, StoreAccess {
                 }
             };
             if (source.equals(self)) {
-                ownCount++;
+                arrivingCount++;
                 provide(frame, bytes -> {
-                    ownCount--;
+                    arrivingCount--;
                     if (bytes != null) {
                         disk.write(frame, bytes);
                     }

@@ -67,7 +67,7 @@ final class OwnUpload {
     /** Secrets of the uploads that can be open in the ledger. */
     private final Set<Digest> secrets = new HashSet<>();
 
-    /** Those of them whose first command has had no answer. It can still arrive. */
+    /** Secrets whose OPEN command has had no answer. The ledger can still receive this command. */
     private final Set<Digest> unanswered = new HashSet<>();
 
     private boolean hasForgotten;

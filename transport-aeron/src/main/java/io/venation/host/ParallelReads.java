@@ -73,10 +73,10 @@ final class ParallelReads {
         if (!node.equals(nextNode)) {
             nextNode = node;
             belowNextNode = null;
-            expected.addFirst(node);
         }
         final byte[] bytes = recent.remove(node);
         if (bytes == null) {
+            expected.addFirst(node); // each call of expect() clears the queue
             return;
         }
         recent.put(node, bytes); // now it is the last one that the map would drop
