@@ -4,15 +4,24 @@ import io.aeron.Aeron;
 import io.aeron.RethrowingErrorHandler;
 import io.aeron.archive.Archive;
 import io.aeron.archive.ArchiveThreadingMode;
+import io.aeron.archive.ArchiveTool;
 import io.aeron.archive.client.AeronArchive;
 import io.aeron.archive.client.ArchiveException;
 import io.aeron.cluster.service.ClusterTerminationException;
 import io.aeron.exceptions.AeronException;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.WorkSignal;
+import io.venation.frame.OffHeap;
 import java.io.File;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.IdleStrategy;
@@ -37,6 +46,8 @@ final class ClusterSite implements AutoCloseable {
     private static final String ARCHIVE = "archive";
     private static final int SEGMENT_LENGTH = 4 << 20;
     private static final int CATALOG_LENGTH = 64 << 10;
+    /** The error of an archive with a torn message. Only its text tells the id of the recording. */
+    private static final Pattern TORN = Pattern.compile("incomplete last fragment .*/(\\d+)-\\d+\\.rec");
 
     private final EmbeddedDriver driver;
     private final String node;
@@ -75,10 +86,19 @@ final class ClusterSite implements AutoCloseable {
 
     /** Starts the archive, unless it runs. Only members need it. */
     synchronized void startArchive() {
-        if (archive != null) {
-            return;
+        while (archive == null) {
+            try {
+                archive = Archive.launch(newArchive());
+            } catch (final ArchiveException e) {
+                if (!removeTornMessage(e)) {
+                    throw e;
+                }
+            }
         }
-        archive = Archive.launch(new Archive.Context()
+    }
+
+    private Archive.Context newArchive() {
+        return new Archive.Context()
                 .aeronDirectoryName(aeronDirectory())
                 .archiveDir(directory.resolve(ARCHIVE).toFile())
                 .markFileDir(marks("archive"))
@@ -97,9 +117,38 @@ final class ClusterSite implements AutoCloseable {
                 .catalogCapacity(CATALOG_LENGTH)
                 .fileSyncLevel(SYNC_LEVEL)
                 .catalogFileSyncLevel(SYNC_LEVEL)
+                .recordChecksum(ClusterSite::checksum)
                 .nanoClock(driver.newClient().nanoClock())
                 .epochClock(driver.newClient().epochClock())
-                .errorHandler(errors));
+                .errorHandler(errors);
+    }
+
+    /**
+     * Lets the archive recognise a complete last message after a crash. Without a checksum, it takes a message for torn if its last page
+     * contains only zeroes. The checksums of Aeron need a JVM flag that opens a package of the JDK.
+     */
+    private static int checksum(final long address, final int offset, final int length) {
+        final CRC32C checksum = new CRC32C();
+        checksum.update(OffHeap.buffer(address + offset, length));
+        return (int) checksum.getValue();
+    }
+
+    /**
+     * Removes the last message of a log, if the archive has refused to start because a crash has torn it. The message never was durable
+     * here, so no commit has counted this node.
+     *
+     * @return whether the archive can start again.
+     */
+    private boolean removeTornMessage(final ArchiveException failure) {
+        final Matcher torn = TORN.matcher(failure.getMessage());
+        return torn.find()
+                && ArchiveTool.verifyRecording(
+                        new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8),
+                        directory.resolve(ARCHIVE).toFile(),
+                        Long.parseLong(torn.group(1)),
+                        Set.of(),
+                        null,
+                        segment -> true);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.venation.host;
 
+import static io.aeron.protocol.DataHeaderFlyweight.HEADER_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,8 +22,12 @@ import io.venation.security.SharedSecret;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +44,9 @@ final class ClusterSiteTest {
     private static final long RECORDING_ID = 0;
     private static final String IPC = "aeron:ipc?term-length=64k";
     private static final String TERM_LENGTH = "64k";
+    private static final int PAGE_LENGTH = 4_096;
+    /** Position after a message of one byte. */
+    private static final int SHORT_END = 2 * HEADER_LENGTH;
 
     @TempDir
     private Path directory;
@@ -133,6 +141,61 @@ final class ClusterSiteTest {
         final ClusterSite site = new ClusterSite(driver, node.name(), ClusterStreams.MAIN, directory, errors::add);
         site.startArchive();
         return site;
+    }
+
+    /** The message is durable, so a commit can have counted this node. */
+    @Test
+    void shouldKeepALastMessageThatEndsWithZeroesAfterACrash() throws Exception {
+        final byte[] message = new byte[PAGE_LENGTH];
+        message[0] = 1;
+        final Path crashed = crashAfter(message);
+
+        assertEquals(SHORT_END + HEADER_LENGTH + PAGE_LENGTH, stopPosition(crashed));
+    }
+
+    @Test
+    void shouldRemoveALastMessageThatACrashHasTorn() throws Exception {
+        final byte[] message = new byte[PAGE_LENGTH];
+        Arrays.fill(message, (byte) 1);
+        final Path crashed = crashAfter(message);
+        try (FileChannel segment = FileChannel.open(crashed.resolve("archive/0-0.rec"), StandardOpenOption.WRITE)) {
+            segment.write(ByteBuffer.allocate(PAGE_LENGTH), PAGE_LENGTH);
+        }
+
+        assertEquals(SHORT_END, stopPosition(crashed));
+    }
+
+    /** Records a short message and another one. Returns a copy of the directory from the time when the archive still recorded. */
+    private Path crashAfter(final byte[] message) throws Exception {
+        final Path copy = Files.createDirectories(directory.resolve("crashed/archive"));
+        final NodeChannels node = node(1);
+        final String channel = IPC + "|mtu=8k";
+        try (EmbeddedDriver driver = launch(node);
+                ClusterSite _ = startSite(driver, node);
+                AeronArchive archive = AeronArchive.connect(archive(driver, IPC, IPC))) {
+            archive.startRecording(channel, STREAM_ID, SourceLocation.LOCAL, true);
+            final ExclusivePublication log = driver.aeron().addExclusivePublication(channel, STREAM_ID);
+            Turns.until(() -> log.offer(new UnsafeBuffer(new byte[1])) > 0);
+            Turns.until(() -> log.offer(new UnsafeBuffer(message)) > 0);
+            Turns.until(() -> hasRecording(archive) && archive.getRecordingPosition(RECORDING_ID) == log.position());
+            for (final String name : List.of("archive.catalog", "0-0.rec")) {
+                Files.copy(directory.resolve("archive").resolve(name), copy.resolve(name));
+            }
+        }
+        return copy.getParent();
+    }
+
+    /** Starts an archive, and returns the end of its first recording. */
+    private long stopPosition(final Path siteDirectory) throws IOException {
+        final NodeChannels node = node(1);
+        try (EmbeddedDriver driver = launch(node);
+                ClusterSite site =
+                        new ClusterSite(driver, node.name(), ClusterStreams.MAIN, siteDirectory, errors::add)) {
+            site.startArchive();
+            try (AeronArchive archive = AeronArchive.connect(archive(driver, IPC, IPC))) {
+                return archive.getStopPosition(RECORDING_ID);
+            }
+        }
     }
 
     /** If the disk is full, the start of a member fails, and leaves such a file. */
