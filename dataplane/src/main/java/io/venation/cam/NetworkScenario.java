@@ -150,6 +150,9 @@ public class NetworkScenario implements Scenario {
     private boolean isHealed;
     private int lastSweepCount;
     private long lastSweep;
+    /** The marks of the sweep before the last one. They have been garbage for only one sweep, so a repair can have copied them since. */
+    private Digest previousMarks;
+
     private String violation;
 
     /** Creates the scenario for one run. */
@@ -503,7 +506,11 @@ public class NetworkScenario implements Scenario {
         if (!isSwept()) {
             return "a sweep does not end";
         }
+        if (state.limit() < state.sweep()) { // an upload was open, so the sweep does not count
+            lastSweepCount = 0;
+        }
         if (lastSweepCount < LAST_SWEEP_COUNT) {
+            previousMarks = state.marks();
             lastSweepCount++;
             lastSweep = state.sweep() + 1;
             anySite().store().sweep();
@@ -531,8 +538,9 @@ public class NetworkScenario implements Scenario {
         for (final ModelSite site : sites()) {
             final Set<Digest> own = new TreeSet<>(wanted);
             own.removeIf(frame -> !state.shardOf(frame).holders().contains(site.self()));
-            final List<Digest> all = site.frames(slot -> true);
-            if (!own.equals(new TreeSet<>(all))) {
+            final Set<Digest> all = new TreeSet<>(site.frames(slot -> true));
+            all.remove(previousMarks);
+            if (!own.equals(all)) {
                 return "a disk has %d frames, but should have %d".formatted(all.size(), own.size());
             }
         }
