@@ -114,6 +114,21 @@ final class NetworkStoreCommandTest {
         assertFails("", run("node", "store", "ls"));
     }
 
+    @Test
+    void shouldRejectAWrongNumberOfCopies() {
+        assertMisused("--copies: add --store", "--copies", "2");
+        assertMisused("must be from 1 to 7", "--store", "--copies", "0");
+        assertMisused("must be from 1 to 7", "--store", "--copies", "8");
+    }
+
+    private void assertMisused(final String message, final String... options) {
+        final List<String> all = new ArrayList<>(List.of("node", "start", "--dir", path("node"), "--listen", address));
+        all.addAll(List.of(options));
+        final CommandRun run = CommandRun.of(all.toArray(String[]::new));
+        assertEquals(2, run.exitCode(), run::toString);
+        assertTrue(run.err().contains(message), run::toString);
+    }
+
     /** Runs the commands in a listing, with a change of the files between them. */
     private void copyAsTheListingTells() throws IOException {
         final Matcher command = Pattern.compile("venation (.*?)(?:</pre>)?\n").matcher(page("site", "/?source"));
