@@ -503,6 +503,9 @@ public class NetworkScenario implements Scenario {
                     .forEach(upload -> anySite().store().submit(StoreCommand.abort(secrets.get(upload)), result -> {}));
             return "an upload is open";
         }
+        if (state.sweep() > lastSweep) { // a late command has replaced the sweep, so its user must begin again
+            lastSweepCount = 0;
+        }
         if (!isSwept()) {
             return "a sweep does not end";
         }

@@ -14,9 +14,14 @@ final class NetworkScenarioTest extends ScenarioContract {
         super(NetworkScenario::new, 6, 10);
     }
 
-    /** With the first seed, a repair copies old marks after the last sweep. With the second, an upload is open during that sweep. */
     @ParameterizedTest
-    @ValueSource(longs = {4887755731217376621L, -9055080312691128147L})
+    @ValueSource(
+            longs = {
+                4887755731217376621L, // a repair copies old marks after the last sweep
+                -9055080312691128147L, // an upload is open during that sweep
+                5862745789889370586L, // a node begins another sweep, and loses its disk
+                -5350109602469930702L // a node begins another sweep, and crashes
+            })
     void shouldFreeAllFramesThatWereGarbageDuringTwoSweeps(final long seed) {
         assertNull(new Simulation(NetworkScenario::new)
                 .run(seed, EnumSet.allOf(Fault.class), null)
