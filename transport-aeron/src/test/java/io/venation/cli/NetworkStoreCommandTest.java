@@ -156,7 +156,7 @@ final class NetworkStoreCommandTest {
     }
 
     /** Copies a snapshot to a directory, and another one to the network. */
-    private void syncBothWays() throws IOException {
+    private void syncBothWays() throws Exception {
         final CommandRun saved = sync(address, path("backup"), "site", "--network");
         assertEquals(0, saved.exitCode(), saved::toString);
         assertEquals(
@@ -171,7 +171,15 @@ final class NetworkStoreCommandTest {
                 0,
                 CommandRun.of("snapshot", "create", "new", path("new"), "--store", path("backup"))
                         .exitCode());
-        final CommandRun published = sync(path("backup"), address);
+        final CommandRun published = Forked.run( // as a path, the address would be inside the source
+                List.of("sh", "-c", "cd \"$0\" && exec \"$@\"", path("backup")),
+                Map.of(),
+                "snapshot",
+                "sync",
+                ".",
+                address,
+                "--dir",
+                path("node"));
         assertEquals(0, published.exitCode(), published::toString);
         succeed("store", "get", "new", path("new-copy"));
         assertEquals(-1, Files.mismatch(folder.resolve("new"), folder.resolve("new-copy")));

@@ -10,6 +10,7 @@ import io.venation.cam.DeduplicationNetwork.Result.Stored;
 import io.venation.cam.StoreNode;
 import io.venation.frame.LatticeFrame;
 import io.venation.receipt.Digest;
+import io.venation.sim.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,6 +82,29 @@ final class FrameUploadsTest {
                 .getMessage();
         assertEquals("too many processes store frames through this node. Try again later", problem);
         assertFalse(results.getFirst().isDone());
+    }
+
+    /** A holder whose writes fail requests a frame again and again. That is no progress. */
+    @Test
+    void shouldEndAPutAlthoughAHolderKeepsRequestingItsFrame() throws Exception {
+        final World world = new World(1, Set.of(), null);
+        final Digest id = world.newId();
+        world.add(id, null, host -> new StoreNode(host, id, null, null)); // without a shard map, each put fails
+        world.run(1_000);
+        final FrameUploads failing = new FrameUploads(thread, () -> world.protocol(id, StoreNode.class));
+        final CompletableFuture<Stored> result = new CompletableFuture<>();
+        failing.put((frame, then) -> then.accept(BYTES), 0, false, Set.of(FRAME), result);
+
+        while (!result.isDone()) {
+            thread.call(() -> {
+                        failing.fetch(FRAME, bytes -> {});
+                        world.run(60_000);
+                        return null;
+                    })
+                    .get();
+        }
+
+        assertThrows(ExecutionException.class, result::get);
     }
 
     @Test
