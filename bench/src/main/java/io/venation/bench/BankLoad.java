@@ -116,48 +116,39 @@ final class BankLoad {
     private Operation transfers(
             final Transactions transactions, final IntUnaryOperator accounts, final Histogram attempts) {
         return (client, onEnd) -> new Transfer(
-                        transactions, accounts.applyAsInt(client), accounts.applyAsInt(client), attempts, onEnd)
-                .run();
+                        accounts.applyAsInt(client), accounts.applyAsInt(client), attempts, onEnd)
+                .run(new DistributedTransaction(transactions.client()));
     }
 
     private final class Transfer {
-        private final Transactions transactions;
         private final int from;
         private final int to;
         private final Histogram attempts;
         private final Runnable onEnd;
-        private int attemptCount;
 
-        Transfer(
-                final Transactions transactions,
-                final int from,
-                final int to,
-                final Histogram attempts,
-                final Runnable onEnd) {
-            this.transactions = transactions;
+        Transfer(final int from, final int to, final Histogram attempts, final Runnable onEnd) {
             this.from = from;
             this.to = to;
             this.attempts = attempts;
             this.onEnd = onEnd;
         }
 
-        void run() {
+        void run(final DistributedTransaction transaction) {
             final long ofFrom = balances.get(from);
             final long ofTo = balances.get(ACCOUNT_COUNT + to);
-            new DistributedTransaction(transactions.client())
+            transaction
                     .expect(ids[0], key("account/", from), value(ofFrom))
                     .expect(ids[1], key("account/", to), value(ofTo))
                     .put(ids[0], key("account/", from), value(ofFrom - 1))
                     .put(ids[1], key("account/", to), value(ofTo + 1))
-                    .run(outcome -> {
-                        attemptCount += outcome.attemptCount();
+                    .runOnce(outcome -> {
                         if (outcome.kind() == TransactionOutcome.Kind.COMMITTED) {
                             balances.decrementAndGet(from);
                             balances.incrementAndGet(ACCOUNT_COUNT + to);
-                            attempts.recordValue(attemptCount);
+                            attempts.recordValue(outcome.attemptCount());
                             onEnd.run();
                         } else {
-                            run();
+                            transaction.retry(this::run);
                         }
                     });
         }

@@ -21,7 +21,11 @@ import java.util.function.Consumer;
  */
 public final class DistributedTransaction {
     private static final int ATTEMPT_LIMIT = 20;
-    private static final long LONGEST_PAUSE_MS = 200;
+    /** The limit of the random pause grows with each attempt. So few transactions compete for a busy key at a time. */
+    private static final long FIRST_PAUSE_MS = 16;
+
+    private static final double PAUSE_FACTOR = 1.5;
+    private static final long LONGEST_PAUSE_MS = 512;
 
     /** The expected value of a key, and its next one. */
     private static final class Access {
@@ -47,6 +51,7 @@ public final class DistributedTransaction {
     private final TransactionClient client;
     private final SequencedMap<Digest, NavigableMap<byte[], Access>> accesses = new LinkedHashMap<>();
     private Consumer<byte[]> onAttempt = id -> {};
+    /** Includes those of the transactions that this one {@linkplain #retry repeats}. */
     private int attemptCount;
 
     /**
@@ -145,12 +150,24 @@ public final class DistributedTransaction {
     }
 
     /**
-     * Runs the transaction. Call this method once.
+     * Runs the transaction, with up to 20 attempts if a key is locked. Call this method once.
      *
      * @param then receives the outcome, once. If the process stops before, the transaction can still be committed: see {@link #ask}.
      * @throws IllegalArgumentException if there are no changes, or they do not fit into a command.
      */
     public void run(final Consumer<TransactionOutcome> then) {
+        run(ATTEMPT_LIMIT, then);
+    }
+
+    /**
+     * Does the same with only one attempt, so the outcome is {@code BUSY} if a key is locked. Use this method with {@link #retry} if the
+     * transaction expects values. The owner of the lock probably changes them, so another attempt with the same values would fail.
+     */
+    public void runOnce(final Consumer<TransactionOutcome> then) {
+        run(1, then);
+    }
+
+    private void run(final int attemptLimit, final Consumer<TransactionOutcome> then) {
         final SequencedMap<Digest, List<byte[]>> commands = new LinkedHashMap<>();
         accesses.forEach((ledger, keys) -> commands.put(
                 ledger,
@@ -160,15 +177,37 @@ public final class DistributedTransaction {
         TransactionAttempt.checkLength(commands);
         final Digest home = client.home(commands.sequencedKeySet());
         commands.putFirst(home, commands.get(home));
-        client.execute(() -> client.meet(commands.sequencedKeySet(), () -> attempt(commands, then)));
+        client.execute(() -> client.meet(commands.sequencedKeySet(), () -> attempt(commands, attemptLimit, then)));
     }
 
-    private void attempt(final SequencedMap<Digest, List<byte[]>> commands, final Consumer<TransactionOutcome> then) {
+    /**
+     * Begins another transaction after a random pause, which grows with the number of attempts so far. Call this method after the outcome
+     * {@code CHANGED} or {@code BUSY}. If transactions repeat at once, some of them lose against the others many times.
+     *
+     * @param next receives a transaction without changes, on the thread of the client. Read the values only then, so that they are current.
+     *             If the read waits, pass the transaction to another thread.
+     */
+    public void retry(final Consumer<DistributedTransaction> next) {
+        final DistributedTransaction again = new DistributedTransaction(client).onAttempt(onAttempt);
+        again.attemptCount = attemptCount;
+        client.execute(() -> afterPause(() -> next.accept(again)));
+    }
+
+    private void afterPause(final Runnable action) {
+        final double limitMs =
+                Math.min(LONGEST_PAUSE_MS, FIRST_PAUSE_MS * StrictMath.pow(PAUSE_FACTOR, attemptCount - 1));
+        client.after(client.random().nextLong(1, (long) limitMs), action);
+    }
+
+    private void attempt(
+            final SequencedMap<Digest, List<byte[]>> commands,
+            final int leftCount,
+            final Consumer<TransactionOutcome> then) {
         attemptCount++;
         final TransactionAttempt attempt = new TransactionAttempt(client, commands, (status, receipt) -> {
             final TransactionOutcome.Kind kind = kind(status);
-            if (kind == TransactionOutcome.Kind.BUSY && attemptCount < ATTEMPT_LIMIT) {
-                client.after(client.random().nextLong(1, LONGEST_PAUSE_MS), () -> attempt(commands, then));
+            if (kind == TransactionOutcome.Kind.BUSY && leftCount > 1) {
+                afterPause(() -> attempt(commands, leftCount - 1, then));
             } else {
                 then.accept(new TransactionOutcome(kind, receipt, attemptCount));
             }

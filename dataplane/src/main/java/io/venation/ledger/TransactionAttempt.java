@@ -29,7 +29,7 @@ final class TransactionAttempt {
     /** By index of the ledger: the results of {@code PREPARE}. The first one, the home, has none. */
     private final List<TransactionStatus> prepared;
 
-    private final List<byte[]> receipts;
+    private final List<CommitReceipt> receipts;
     private int missingCount;
     /** Before, nobody can commit the transaction, because only this client has the receipts. */
     private boolean isCommitSent;
@@ -103,7 +103,7 @@ final class TransactionAttempt {
                             .toBytes(),
                     (result, receipt) -> {
                         prepared.set(index, result.status());
-                        receipts.set(index, receipt.toBytes());
+                        receipts.set(index, receipt);
                         missingCount--;
                         if (missingCount == 0) {
                             onPrepared();
@@ -120,6 +120,11 @@ final class TransactionAttempt {
         final TransactionStatus reason = prepared.contains(TransactionStatus.CONDITION_FAILED)
                 ? TransactionStatus.CONDITION_FAILED
                 : TransactionStatus.ABORTED;
+        final int refusing = prepared.indexOf(reason == TransactionStatus.ABORTED ? TransactionStatus.LOCKED : reason);
+        if (refusing > 0 && !isCommitSent && prepared.lastIndexOf(TransactionStatus.PREPARED) == 0) {
+            then.accept(reason, receipts.get(refusing)); // a refusal is final, and no lock needs a decision
+            return;
+        }
         client.decide(
                 ledgers.getFirst(),
                 (status, receipt) -> end(
@@ -132,8 +137,9 @@ final class TransactionAttempt {
     private void commit() {
         isCommitSent = true;
         final Participant home = ledgers.getFirst();
-        final byte[] command = TransactionCommand.commit(
-                        home.id(), commands.getFirst(), receipts.subList(1, receipts.size()), plan.toBytes())
+        final List<byte[]> proofs =
+                receipts.stream().skip(1).map(CommitReceipt::toBytes).toList();
+        final byte[] command = TransactionCommand.commit(home.id(), commands.getFirst(), proofs, plan.toBytes())
                 .toBytes();
         client.submit(home.ledger(), command, (result, receipt) -> {
             if (result.status() == TransactionStatus.UNKNOWN_SIGNERS) {

@@ -4,8 +4,9 @@ package io.venation.ledger;
  * The outcome of a {@link DistributedTransaction}.
  *
  * @param kind    what has happened.
- * @param receipt of the decision. It proves the outcome to anyone, except if the kind is {@link Kind#UNKNOWN}.
- * @param attemptCount 1, or more if other transactions had locked the keys; 0 from {@link DistributedTransaction#ask}.
+ * @param receipt of the decision, or of the refusal by one ledger. It proves the outcome to anyone, except if the kind is {@link Kind#UNKNOWN}.
+ * @param attemptCount 1, or more if other transactions had locked the keys, or after {@link DistributedTransaction#retry};
+ *                     0 from {@link DistributedTransaction#ask}.
  */
 public record TransactionOutcome(Kind kind, CommitReceipt receipt, int attemptCount) {
     /** Kinds of outcomes. */

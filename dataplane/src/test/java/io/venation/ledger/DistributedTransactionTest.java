@@ -5,17 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.node.Host;
 import io.venation.receipt.Digest;
 import io.venation.sim.Fault;
 import io.venation.sim.World;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.agrona.collections.MutableInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,6 +107,99 @@ final class DistributedTransactionTest {
                     ledger::history);
         }
         return client;
+    }
+
+    /** The first transaction stops after its PREPARE, so its lock stays. */
+    @Test
+    void shouldNotAskTheHomeIfNothingIsPrepared() {
+        final Digest first = world.newId();
+        final Digest second = world.newId();
+        try (ModelLedger _ = start(first, second);
+                ModelLedger _ = start(second, first)) {
+            world.run(1_000);
+            final LedgerNode home = world.protocol(first, LedgerNode.class);
+            final Digest paris = home.history().network();
+            final Digest tokyo =
+                    world.protocol(second, LedgerNode.class).history().network();
+            final byte[] key = {1};
+            final List<TransactionOutcome> outcomes = new ArrayList<>();
+            final Function<TransactionClient, DistributedTransaction> both = client ->
+                    new DistributedTransaction(client).put(paris, key, key).put(tokyo, key, key);
+            both.apply(client(first, second, 3)).run(outcomes::add);
+            world.run(5_000);
+            final TransactionClient client = client(first, second, Integer.MAX_VALUE);
+            both.apply(client).runOnce(outcomes::add);
+            world.run(5_000);
+            final long height = home.state().height();
+            both.apply(client).run(outcomes::add);
+            world.run(60_000);
+
+            assertEquals(
+                    List.of(1, 20),
+                    outcomes.stream().map(TransactionOutcome::attemptCount).toList());
+            for (final TransactionOutcome outcome : outcomes) {
+                assertEquals(TransactionOutcome.Kind.BUSY, outcome.kind());
+                assertEquals(tokyo, outcome.receipt().network());
+            }
+            assertEquals(height, home.state().height());
+        }
+    }
+
+    /** All transactions add 1 to the same entries, and begin at the same time. */
+    @Test
+    void shouldRepeatCompetingTransactionsAfterGrowingPauses() {
+        final Digest first = world.newId();
+        final Digest second = world.newId();
+        try (ModelLedger one = start(first, second);
+                ModelLedger _ = start(second, first)) {
+            world.run(1_000);
+            final LedgerNode home = world.protocol(first, LedgerNode.class);
+            final TransactionClient client = client(first, second, Integer.MAX_VALUE);
+            final Counter counter = new Counter(List.of(
+                    home.history().network(),
+                    world.protocol(second, LedgerNode.class).history().network()));
+            for (int i = 0; i < 16; i++) {
+                counter.increment(new DistributedTransaction(client));
+            }
+            world.run(60_000);
+
+            assertArrayEquals(new byte[] {16}, new CertifiedMap(home.state(), one::frame).get(Counter.KEY));
+            assertTrue(counter.longestPauseMs.get(1) <= 16, counter.longestPauseMs::toString);
+            final long longestMs = Collections.max(counter.longestPauseMs.values());
+            assertTrue(longestMs > 256 && longestMs <= 512, counter.longestPauseMs::toString);
+        }
+    }
+
+    /** Each ledger has an entry with the number of committed transactions. */
+    private final class Counter {
+        static final byte[] KEY = {1};
+
+        private final List<Digest> ledgers;
+        /** By number of the attempt before. */
+        private final Map<Integer, Long> longestPauseMs = new HashMap<>();
+
+        private int count;
+
+        Counter(final List<Digest> ledgers) {
+            this.ledgers = ledgers;
+        }
+
+        void increment(final DistributedTransaction transaction) {
+            final byte[] seen = count == 0 ? null : new byte[] {(byte) count};
+            final byte[] next = {(byte) (count + 1)};
+            ledgers.forEach(ledger -> transaction.expect(ledger, KEY, seen).put(ledger, KEY, next));
+            transaction.runOnce(outcome -> {
+                if (outcome.kind() == TransactionOutcome.Kind.COMMITTED) {
+                    count++;
+                    return;
+                }
+                final long endNs = world.nanoTime();
+                transaction.retry(again -> {
+                    longestPauseMs.merge(outcome.attemptCount(), (world.nanoTime() - endNs) / 1_000_000, Math::max);
+                    increment(again);
+                });
+            });
+        }
     }
 
     /** The commands are two introductions, PREPARE and COMMIT. */

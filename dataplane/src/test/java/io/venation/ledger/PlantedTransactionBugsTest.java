@@ -54,7 +54,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         OVERWRITES_A_DECISION(
-                7,
+                2,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -89,7 +89,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         LOCKS_NO_READS(
-                0,
+                5,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -100,7 +100,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         FORGETS_A_DECISION_TOO_EARLY(
-                26,
+                13,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -108,7 +108,7 @@ final class PlantedTransactionBugsTest {
                                 return List.of();
                             }
                         })),
-        SHOWS_FORGOTTEN_AS_AN_ABORT(16, () -> new BankScenario() {
+        SHOWS_FORGOTTEN_AS_AN_ABORT(59, () -> new BankScenario() {
             @Override
             TransactionOutcome.Kind concluded(final TransactionOutcome outcome) {
                 return outcome.kind() == TransactionOutcome.Kind.UNKNOWN
@@ -117,7 +117,7 @@ final class PlantedTransactionBugsTest {
             }
         }),
         ACCEPTS_THE_RECEIPT_OF_ANOTHER_TRANSACTION(
-                2,
+                0,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
