@@ -12,6 +12,7 @@ import io.venation.host.NodeDirectory;
 import io.venation.host.VenationNode;
 import io.venation.ledger.Ledger;
 import io.venation.ledger.OrderedMap;
+import io.venation.ledger.Outcome;
 import io.venation.nativehash.ProcessDirectory;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
@@ -43,7 +44,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Three nodes keep a map. In each round, a fourth one is cut off, and changes random entries. Then the line works again. The result"
-                    + " is the time until the ledger has merged all changes, and the longest time of another write in the meantime.",
+                    + " is the time until the ledger has merged all changes, the time until the fourth node has copied the merged map, and the longest"
+                    + " time of another write in the meantime.",
             "",
             "Example:",
             "  venation bench cut --entries 10000 --writes 100 --rounds 1"
@@ -53,6 +55,9 @@ public final class BenchCutCommand implements VenationCommand {
     private static final int UDP_PORTS = 5;
     private static final int KEY_LENGTH = 16;
     private static final long POLL_MS = 2;
+    private static final long BEFORE_NS = TimeUnit.SECONDS.toNanos(3);
+    /** The last provisional write changes this entry. The ledger merges the writes in their order. */
+    private static final byte[] LAST_KEY = {1};
 
     @Spec
     private CommandSpec spec;
@@ -86,6 +91,8 @@ public final class BenchCutCommand implements VenationCommand {
 
     private final SplittableRandom random = new SplittableRandom(1);
     private final List<VenationNode> nodes = new ArrayList<>();
+    /** Longest time of a {@link #write}. */
+    private double longestMs;
 
     /** Called by picocli. */
     public BenchCutCommand() {}
@@ -111,9 +118,10 @@ public final class BenchCutCommand implements VenationCommand {
                     if (!json) {
                         console.line(String.format(
                                 Locale.ROOT,
-                                "%,d writes merged after %.2f s; longest other write %.0f ms, before %.0f ms",
+                                "%,d writes merged after %.2f s, copied to their writer after %.2f s; longest other write %.0f ms, before %.0f ms",
                                 writeCount,
                                 rows.getLast().get("merged_s"),
+                                rows.getLast().get("copied_s"),
                                 rows.getLast().get("longest_ms"),
                                 rows.getLast().get("longest_before_ms")));
                     }
@@ -191,37 +199,54 @@ public final class BenchCutCommand implements VenationCommand {
         final ClusterLedger writer = nodes.getLast().ledger();
         network.cut(List.of(MEMBER_COUNT + 1), List.of(1, 2, MEMBER_COUNT));
         final List<CompletableFuture<Integer>> writes = new ArrayList<>();
-        for (int i = 0; i < writeCount; i++) {
+        for (int i = 1; i < writeCount; i++) {
             writes.add(writer.putProvisional(key(random.nextInt(entryCount)), value()));
         }
+        final byte[] last = value();
+        writes.add(writer.putProvisional(LAST_KEY, last));
         writes.forEach(CompletableFuture::join);
-        final double beforeMs = longestWriteMs(TimeUnit.SECONDS.toNanos(3), () -> false);
+
+        longestMs = 0;
+        final long cutNs = System.nanoTime();
+        while (System.nanoTime() - cutNs < BEFORE_NS) {
+            writeRandom();
+        }
+        final double beforeMs = longestMs;
+
+        longestMs = 0;
         final long startNs = System.nanoTime();
         network.heal();
-        final double longestMs = longestWriteMs(Long.MAX_VALUE, () -> writer.provisionalCount() == 0);
+        while (write(OrderedMap.putIfValue(LAST_KEY, last, last)) != OrderedMap.DONE) {
+            writeRandom();
+        }
+        final long mergedNs = System.nanoTime();
+        while (writer.provisionalCount() > 0) {
+            writeRandom();
+        }
+
         final Map<String, Object> row = new LinkedHashMap<>();
         row.put("what", "cut");
         row.put("entries", entryCount);
         row.put("writes", writeCount);
-        row.put("merged_s", (System.nanoTime() - startNs) / 1e9);
+        row.put("merged_s", (mergedNs - startNs) / 1e9);
+        row.put("copied_s", (System.nanoTime() - startNs) / 1e9);
         row.put("longest_ms", longestMs);
         row.put("longest_before_ms", beforeMs);
         return row;
     }
 
-    /** Writes through a member, one command after the other, until a time has passed or a condition is met. */
-    private double longestWriteMs(final long durationNs, final BooleanSupplier isDone) {
+    private void writeRandom() throws InterruptedException {
+        write(OrderedMap.put(key(random.nextInt(entryCount)), value()));
+    }
+
+    /** Submits a command through a member, and waits for its result. */
+    private int write(final byte... command) throws InterruptedException {
+        Interruption.require();
         final long startNs = System.nanoTime();
-        double longestMs = 0;
-        while (!isDone.getAsBoolean() && System.nanoTime() - startNs < durationNs) {
-            Interruption.require();
-            final long writeNs = System.nanoTime();
-            final CompletableFuture<Boolean> answer = new CompletableFuture<>();
-            final UnsafeBuffer command = new UnsafeBuffer(OrderedMap.put(key(random.nextInt(entryCount)), value()));
-            nodes.getFirst().ledger().submit(command, 0, command.capacity(), false, outcome -> answer.complete(true));
-            answer.join();
-            longestMs = Math.max(longestMs, (System.nanoTime() - writeNs) / 1e6);
-        }
-        return longestMs;
+        final CompletableFuture<Outcome> answer = new CompletableFuture<>();
+        nodes.getFirst().ledger().submit(new UnsafeBuffer(command), 0, command.length, false, answer::complete);
+        final int result = answer.join().result()[0];
+        longestMs = Math.max(longestMs, (System.nanoTime() - startNs) / 1e6);
+        return result;
     }
 }
