@@ -102,6 +102,7 @@ final class BenchCommandTest {
         "ledger --seconds 1 --warm-up 0 --rounds 1 --entries 100 --hand-overs 1, 13",
         "ledger --seconds 1 --warm-up 0 --rounds 1 --trust nobody --pause 1, 7",
         "transactions --seconds 0.1 --warm-up 0 --rounds 1, 12",
+        "cut --entries 1000 --writes 100 --rounds 1, 1",
         "ipc --rounds 1 --millis 50 --workers 1, 5",
         "store --mib 4 --file-mib 2 --index-entries 5000 --rounds 1 --dir, 55",
         "sync --frames 500 --differing 10 --rounds 2 --dir, 1",

@@ -51,7 +51,7 @@ public final class DistributedTransaction {
     private final TransactionClient client;
     private final SequencedMap<Digest, NavigableMap<byte[], Access>> accesses = new LinkedHashMap<>();
     private Consumer<byte[]> onAttempt = id -> {};
-    /** Includes those of the transactions that this one {@linkplain #retry repeats}. */
+    /** Includes the attempts of the transactions that this one {@linkplain #retry repeats}. */
     private int attemptCount;
 
     /**
@@ -160,7 +160,7 @@ public final class DistributedTransaction {
     }
 
     /**
-     * Does the same with only one attempt, so the outcome is {@code BUSY} if a key is locked. Use this method with {@link #retry} if the
+     * Runs the transaction with one attempt, so the outcome is {@code BUSY} if a key is locked. Use this method with {@link #retry} if the
      * transaction expects values. The owner of the lock probably changes them, so another attempt with the same values would fail.
      */
     public void runOnce(final Consumer<TransactionOutcome> then) {
@@ -181,8 +181,10 @@ public final class DistributedTransaction {
     }
 
     /**
-     * Begins another transaction after a random pause, which grows with the number of attempts so far. Call this method after the outcome
-     * {@code CHANGED} or {@code BUSY}. If transactions repeat at once, some of them lose against the others many times.
+     * Begins another transaction after a random pause, which grows with the number of attempts so far. Without the pause, a transaction
+     * can lose to the others many times.
+     *
+     * <p>Call this method only after the outcome {@code CHANGED} or {@code BUSY}. After {@code UNKNOWN}, the changes could happen twice.
      *
      * @param next receives a transaction without changes, on the thread of the client. Read the values only then, so that they are current.
      *             If the read waits, pass the transaction to another thread.

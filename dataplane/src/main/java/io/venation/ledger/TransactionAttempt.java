@@ -121,8 +121,9 @@ final class TransactionAttempt {
                 ? TransactionStatus.CONDITION_FAILED
                 : TransactionStatus.ABORTED;
         final int refusing = prepared.indexOf(reason == TransactionStatus.ABORTED ? TransactionStatus.LOCKED : reason);
-        if (refusing > 0 && !isCommitSent && prepared.lastIndexOf(TransactionStatus.PREPARED) == 0) {
-            then.accept(reason, receipts.get(refusing)); // a refusal is final, and no lock needs a decision
+        final boolean hasLocks = prepared.subList(1, prepared.size()).contains(TransactionStatus.PREPARED);
+        if (refusing > 0 && !hasLocks && !isCommitSent) { // a refusal is final, so the home need not decide
+            then.accept(reason, receipts.get(refusing));
             return;
         }
         client.decide(

@@ -26,6 +26,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class DistributedTransactionTest {
     private final World world = new World(42, EnumSet.noneOf(Fault.class), null);
+    private final Digest first = world.newId();
+    private final Digest second = world.newId();
     private final Map<Digest, Host> hosts = new HashMap<>();
 
     /** Starts a ledger with one member. */
@@ -53,8 +55,6 @@ final class DistributedTransactionTest {
 
     @Test
     void shouldChangeBothLedgersOrNone() {
-        final Digest first = world.newId();
-        final Digest second = world.newId();
         try (ModelLedger one = start(first, second);
                 ModelLedger other = start(second, first)) {
             world.run(1_000);
@@ -93,8 +93,8 @@ final class DistributedTransactionTest {
         }
     }
 
-    /** Returns a client for the ledgers of two nodes. It stops after a number of commands. */
-    private TransactionClient client(final Digest first, final Digest second, final int commandCount) {
+    /** Returns a client for both ledgers. It stops after a number of commands. */
+    private TransactionClient client(final int commandCount) {
         final TransactionClient client = new TransactionClient(hosts.get(first));
         final MutableInteger left = new MutableInteger(commandCount);
         for (final Digest node : List.of(first, second)) {
@@ -112,8 +112,6 @@ final class DistributedTransactionTest {
     /** The first transaction stops after its PREPARE, so its lock stays. */
     @Test
     void shouldNotAskTheHomeIfNothingIsPrepared() {
-        final Digest first = world.newId();
-        final Digest second = world.newId();
         try (ModelLedger _ = start(first, second);
                 ModelLedger _ = start(second, first)) {
             world.run(1_000);
@@ -125,9 +123,9 @@ final class DistributedTransactionTest {
             final List<TransactionOutcome> outcomes = new ArrayList<>();
             final Function<TransactionClient, DistributedTransaction> both = client ->
                     new DistributedTransaction(client).put(paris, key, key).put(tokyo, key, key);
-            both.apply(client(first, second, 3)).run(outcomes::add);
+            both.apply(client(3)).run(outcomes::add);
             world.run(5_000);
-            final TransactionClient client = client(first, second, Integer.MAX_VALUE);
+            final TransactionClient client = client(Integer.MAX_VALUE);
             both.apply(client).runOnce(outcomes::add);
             world.run(5_000);
             final long height = home.state().height();
@@ -148,13 +146,11 @@ final class DistributedTransactionTest {
     /** All transactions add 1 to the same entries, and begin at the same time. */
     @Test
     void shouldRepeatCompetingTransactionsAfterGrowingPauses() {
-        final Digest first = world.newId();
-        final Digest second = world.newId();
         try (ModelLedger one = start(first, second);
                 ModelLedger _ = start(second, first)) {
             world.run(1_000);
             final LedgerNode home = world.protocol(first, LedgerNode.class);
-            final TransactionClient client = client(first, second, Integer.MAX_VALUE);
+            final TransactionClient client = client(Integer.MAX_VALUE);
             final Counter counter = new Counter(List.of(
                     home.history().network(),
                     world.protocol(second, LedgerNode.class).history().network()));
@@ -207,8 +203,6 @@ final class DistributedTransactionTest {
     @CsvSource({"3, 5000, BUSY", "4, 5000, COMMITTED", "3, 70000, UNKNOWN"})
     void shouldTellAnotherClientTheOutcome(
             final int commandCount, final long pauseMs, final TransactionOutcome.Kind expected) {
-        final Digest first = world.newId();
-        final Digest second = world.newId();
         try (ModelLedger one = start(first, second);
                 ModelLedger _ = start(second, first)) {
             world.run(1_000);
@@ -216,7 +210,7 @@ final class DistributedTransactionTest {
             final byte[] key = {1};
             final List<byte[]> ids = new ArrayList<>();
             final List<TransactionOutcome> outcomes = new ArrayList<>();
-            new DistributedTransaction(client(first, second, commandCount))
+            new DistributedTransaction(client(commandCount))
                     .put(home.history().network(), key, key)
                     .put(world.protocol(second, LedgerNode.class).history().network(), key, key)
                     .onAttempt(ids::add)
@@ -224,7 +218,7 @@ final class DistributedTransactionTest {
             world.run(pauseMs);
             assertEquals(List.of(), outcomes);
 
-            final TransactionClient next = client(first, second, Integer.MAX_VALUE);
+            final TransactionClient next = client(Integer.MAX_VALUE);
             DistributedTransaction.ask(next, ids.getLast(), outcomes::add);
             world.run(5_000);
             assertEquals(expected, outcomes.getFirst().kind());
