@@ -304,8 +304,16 @@ public final class EpochHistory {
     private boolean accepts(final Recovery recovery) {
         return latest().trust() == Epoch.Trust.MEMBERS // otherwise one liar could replace the others
                 && recovery.next().members().contains(recovery.node())
-                && isValid(recovery.state(), recovery.certificate())
+                && (isEarlier(recovery.state()) || isValid(recovery.state(), recovery.certificate()))
                 && isValid(Recovery.statement(network, recovery.state(), recovery.next()), recovery.signature());
+    }
+
+    /**
+     * Returns whether this history begins after a state, so it cannot check the state. A recovery uses such a state if the latest members
+     * have signed none. One of these members must still sign the recovery.
+     */
+    private boolean isEarlier(final LedgerState state) {
+        return nonce == null && state.epoch() < epochs.getFirst().number();
     }
 
     private EpochHistory append(final EpochProof proof) {
@@ -339,7 +347,7 @@ public final class EpochHistory {
                 yield next.generation() == before.latest().generation() + 1
                         && next.attempt() == before.lastRecovery() // otherwise it follows a rival
                         && before.latest().members().contains(recovery.node()) // otherwise a change may be missing
-                        && before.signers(recovery.state()) != null;
+                        && (isEarlier(recovery.state()) || before.signers(recovery.state()) != null);
             }
         };
     }

@@ -53,14 +53,20 @@ final class MergedWrites {
     /**
      * Merges a write.
      *
-     * @return false if nothing has changed: the write was merged before, or the map lacks one that its writer had seen.
+     * @param isLocked whether a transaction has locked its key. The write then waits. After a recovery it becomes a conflict, because the
+     *     map would accept the later writes without it.
+     * @return {@link OrderedMap#DONE}, {@link OrderedMap#LOCKED}, or {@link OrderedMap#CONDITION_FAILED} if the write was merged before or
+     *     the map lacks one that its writer had seen.
      */
-    static boolean merge(final OrderedMap map, final ProvisionalWrite write) {
+    static int merge(final OrderedMap map, final ProvisionalWrite write, final boolean isLocked) {
+        if (isLocked && map.get(RECOVERED) == null) {
+            return OrderedMap.LOCKED;
+        }
         if (write.counter() <= last(map::get, write.writer())
                 || !hasPredecessors(map, write) && map.get(RECOVERED) == null) {
-            return false;
+            return OrderedMap.CONDITION_FAILED;
         }
-        if (replaces(write, map.get(write.key()))) {
+        if (!isLocked && replaces(write, map.get(write.key()))) {
             map.set(write.key(), write.value());
         } else {
             map.set(WriteConflict.of(write).entryKey(), write.value() == null ? new byte[0] : write.value());
@@ -68,7 +74,7 @@ final class MergedWrites {
         map.set(
                 key(write.writer()),
                 ByteBuffer.allocate(Long.BYTES).putLong(write.counter()).array());
-        return true;
+        return OrderedMap.DONE;
     }
 
     private static boolean hasPredecessors(final OrderedMap map, final ProvisionalWrite write) {

@@ -250,10 +250,7 @@ public final class OrderedMap implements StateMachine {
         if (isProtected(write.key())) {
             return RESERVED;
         }
-        if (locks.test(write.key())) {
-            return LOCKED;
-        }
-        return MergedWrites.merge(this, write) ? DONE : CONDITION_FAILED;
+        return MergedWrites.merge(this, write, locks.test(write.key()));
     }
 
     @Override

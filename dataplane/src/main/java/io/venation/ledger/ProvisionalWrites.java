@@ -65,8 +65,8 @@ public class ProvisionalWrites {
     private static final int ID_LENGTH = ReceiptLayout.DIGEST_LENGTH + Long.BYTES;
     private static final int PART_LENGTH = TreeNodeLayout.MAX_VALUE_LENGTH;
 
-    /** A write of this node whose caller waits. */
-    private record Waiting(long counter, IntConsumer then) {}
+    /** A write of this node whose caller waits. Its number counts all writes since the start of the node. */
+    private record Waiting(long number, ProvisionalWrite write, IntConsumer then) {}
 
     private final Host host;
     private final LocalStore store;
@@ -104,8 +104,11 @@ public class ProvisionalWrites {
     /** Null before the first write since the start of this node. */
     private Digest writer;
 
+    /** Counts the writes of the {@link #writer}. */
     private long counter;
-    /** The last write of this node that is on its disk. */
+
+    private long writeCount;
+    /** Number of the last write of this node that is on its disk. */
     private long durable;
 
     private final Deque<Waiting> waiting = new ArrayDeque<>();
@@ -215,11 +218,15 @@ public class ProvisionalWrites {
                 || latest.clock().counters().size() >= ProvisionalWrite.WRITER_LIMIT) {
             return null;
         }
-        writer = writer == null ? newWriter() : writer;
+        if (writer == null || last(writer) < counter) { // after a recovery, others would wait for the lost writes
+            writer = newWriter();
+            counter = 0;
+        }
         final ProvisionalWrite write = new ProvisionalWrite(
                 writer, latest.clock().with(writer, counter + 1), key, value, latest.value(key, certified.get(key)));
         counter++;
-        waiting.add(new Waiting(counter, then));
+        writeCount++;
+        waiting.add(new Waiting(writeCount, write, then));
         add(write);
         save();
         return write;
@@ -320,7 +327,7 @@ public class ProvisionalWrites {
         saving = root;
         isChanged = false;
         final List<ProvisionalWrite> added = List.copyOf(unsaved);
-        final long last = counter;
+        final long last = writeCount;
         unsaved.clear();
         states.record(); // the writes replace its values, so a restart needs both
         force.accept(() -> protocol.keepBranch(root, () -> {
@@ -355,9 +362,10 @@ public class ProvisionalWrites {
     private void confirm() {
         final List<Digest> others = neighbours.get();
         while (!waiting.isEmpty()) {
-            final long next = waiting.element().counter;
+            final long next = waiting.element().number;
+            final ProvisionalWrite write = waiting.element().write;
             final int count = (int) others.stream()
-                    .filter(node -> known.getOrDefault(node, VectorClock.EMPTY).get(writer) >= next)
+                    .filter(node -> known.getOrDefault(node, VectorClock.EMPTY).get(write.writer()) >= write.counter())
                     .count();
             if (next > durable || next > overdue && count < others.size()) {
                 return;
@@ -371,9 +379,12 @@ public class ProvisionalWrites {
         requested.clear();
         if (latest.size() > 0 || isChanged) {
             read();
-            save();
-            announce();
-            merge();
+            try {
+                save();
+            } finally { // the earlier writes must reach the ledger even if the disk is full
+                announce();
+                merge();
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package io.venation.ledger;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.venation.receipt.Digest;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -52,6 +53,7 @@ public record WriteConflict(byte[] entryKey, byte[] key, byte[] value, Digest wr
     private static WriteConflict parse(final byte[] entryKey, final byte[] value) {
         final Matcher matcher = FORMAT.matcher(new String(entryKey, ISO_8859_1));
         return matcher.matches()
+                        && new BigInteger(matcher.group(3)).bitLength() < Long.SIZE // any client can put such an entry
                 ? new WriteConflict(
                         entryKey,
                         matcher.group(1).getBytes(ISO_8859_1),

@@ -220,4 +220,30 @@ final class ProvisionalWritesTest {
         await(() -> "red".equals(certified(node(4)).get("colour")));
         assertThrows(IllegalArgumentException.class, () -> write(2, "\0w", "x"));
     }
+
+    @Test
+    void shouldIgnoreAnEntryThatOnlyResemblesAConflict() {
+        put("conflicts/colour/" + nodes.getFirst() + "/9999999999999999999", "red");
+        assertEquals(List.of(), WriteConflict.all(new CertifiedMap(node(4).localState(), ledger::frame)));
+    }
+
+    /** Node 5 recovers the ledger from a state without the first write. The second one must not wait for it. */
+    @Test
+    void shouldExchangeWritesAfterARecoveryHasLostEarlierOnes() {
+        world.divide(Map.of(nodes.get(4), 1));
+        write(1, "shape", "round");
+        await(() -> node(1).provisionalWrites().waitingCount() == 0
+                && node(2).provisionalWrites().waitingCount() == 0);
+        world.crash(nodes.get(2));
+        world.crash(nodes.get(3));
+        assertTrue(node(5).recover(List.of(nodes.get(4))));
+        await(() -> node(5).state().epoch() > 2);
+        world.divide(Map.of());
+        await(() -> !certified(node(1)).containsKey("shape") && !certified(node(2)).containsKey("shape"));
+        cutOffTheFirstTwo();
+        write(1, "size", "small");
+        await(() -> changes(2).equals(Map.of("size", "small")));
+        world.divide(Map.of());
+        await(() -> "small".equals(certified(node(5)).get("size")));
+    }
 }

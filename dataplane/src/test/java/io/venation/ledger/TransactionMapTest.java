@@ -85,6 +85,28 @@ final class TransactionMapTest {
         assertArrayEquals(RED, map.get(KEY));
     }
 
+    private static ProvisionalWrite provisional(final long counter, final byte... key) {
+        return new ProvisionalWrite(PARIS, VectorClock.EMPTY.with(PARIS, counter), key, GREEN, null);
+    }
+
+    @Test
+    void shouldMergeNoProvisionalWriteBeforeOneWhoseKeyIsLocked() {
+        apply(0, prepare(1, OrderedMap.put(KEY, RED)));
+        assertEquals(OrderedMap.LOCKED, put(provisional(1, KEY).toBytes()));
+        assertEquals(OrderedMap.CONDITION_FAILED, put(provisional(2, OTHER_KEY).toBytes()));
+    }
+
+    /** After a recovery, the map accepts the second write in any case. The first one would be lost. */
+    @Test
+    void shouldKeepAProvisionalWriteForALockedKeyAfterARecovery() {
+        map.onRecovery(0);
+        apply(0, prepare(1, OrderedMap.put(KEY, RED)));
+        assertEquals(OrderedMap.DONE, put(provisional(1, KEY).toBytes()));
+        assertEquals(OrderedMap.DONE, put(provisional(2, OTHER_KEY).toBytes()));
+        assertNull(map.get(KEY));
+        assertArrayEquals(GREEN, map.get(WriteConflict.of(provisional(1, KEY)).entryKey()));
+    }
+
     @Test
     void shouldNotPrepareAfterARefusalOrTheDeadline() {
         final byte[] command = prepare(1, OrderedMap.putIfValue(KEY, GREEN, RED));

@@ -670,8 +670,11 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
                                             ? "the members of the ledger do not trust each other, so each change needs two thirds of them"
                                             : "too many provisional changes wait for the ledger. Repair the lines to its members"));
                 }
-            } catch (final RuntimeException e) { // for example, the disk is full
+            } catch (final IllegalArgumentException e) {
                 result.completeExceptionally(e);
+            } catch (final RuntimeException e) { // for example, the disk is full
+                result.completeExceptionally(new IOException(
+                        "the change is not on disk, but it can take effect later: " + e.getMessage(), e));
             }
         });
         return result;
