@@ -27,7 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Transfers money between the accounts of two or three ledgers. Clients, members and whole ledgers stop, the members change, commands
- * arrive twice or a minute late, and parts of each command are copied into others. Still, each transfer happens in all its ledgers or in
+ * arrive twice or minutes late, and parts of each command are copied into others. Still, each transfer happens in all its ledgers or in
  * none, and the transfers have an order that agrees with real time.
  */
 public class BankScenario implements Scenario {
@@ -46,6 +46,10 @@ public class BankScenario implements Scenario {
     private static final long READ_MS = 200;
     private static final int MOST_STEPS = 12;
     private static final int LOSS_INTERVAL = 10;
+    /** One of so many runs has a fault that takes long to simulate. */
+    private static final int COSTLY_INTERVAL = 16;
+    /** In some runs, a copy of each command arrives at this time. */
+    private static final long LATE_MS = 150_000;
 
     /** A ledger of the bank. */
     private final class Branch {
@@ -220,6 +224,8 @@ public class BankScenario implements Scenario {
     private final List<Branch> branches = new ArrayList<>();
     private BankTransfers transfers;
     private String violation;
+    /** The run does not end before this time. */
+    private long endMs;
 
     /** Creates the scenario for one run. */
     public BankScenario() {}
@@ -260,12 +266,28 @@ public class BankScenario implements Scenario {
                 world.after(world.random().nextLong(FAULTY_MS), () -> replaceMembers(world, branch));
             }
             world.after(world.random().nextLong(2 * FAULTY_MS), () -> stop(world, branch));
+            if (world.random().nextInt(COSTLY_INTERVAL) > 0) {
+                branch.ledger.restartOnlyAfterCrashes();
+            }
+        }
+        if (world.random().nextInt(COSTLY_INTERVAL) == 0) {
+            endMs = LATE_MS + LONGEST_OUTAGE_MS;
+            world.after(LATE_MS, () -> branches.forEach(branch -> repeatAll(world, branch)));
         }
         for (int i = 0; i < TRANSFER_COUNT; i++) {
             world.after(world.random().nextLong(FAULTY_MS), () -> transfer(world));
         }
         for (int i = 0; i < READ_COUNT; i++) {
             world.after(world.random().nextLong(FAULTY_MS), () -> read(world));
+        }
+    }
+
+    /** Sends all commands of transactions again, in another order. */
+    private static void repeatAll(final World world, final Branch branch) {
+        Collections.shuffle(branch.sent, world.random());
+        for (final TransactionCommand command : branch.sent) {
+            final byte[] bytes = command.toBytes();
+            branch.node(world).submit(new UnsafeBuffer(bytes), 0, bytes.length, false, outcome -> {});
         }
     }
 
@@ -365,13 +387,18 @@ public class BankScenario implements Scenario {
                 ask(world, id[0], transfer);
             }
         });
-        transaction.run(outcome -> {
+        final Consumer<TransactionOutcome> then = outcome -> {
             unfinished.remove(transfer);
             transfer.end(concluded(outcome), world.nanoTime());
             if (transfer.outcome == TransactionOutcome.Kind.CHANGED && isFaulty(world)) {
                 transfer(world);
             }
-        });
+        };
+        if (world.random().nextBoolean()) {
+            transaction.run(then);
+        } else {
+            transaction.runOnce(then);
+        }
     }
 
     /** Lets another client ask for the outcome of a transfer. */
@@ -471,6 +498,9 @@ public class BankScenario implements Scenario {
 
     @Override
     public String missing(final World world) {
+        if (world.nanoTime() < TimeUnit.MILLISECONDS.toNanos(endMs)) {
+            return "the late commands have not arrived";
+        }
         unfinished.values().removeIf(process -> !process.isRunning());
         if (!unfinished.isEmpty()) {
             return unfinished.size() + " transfers have no outcome";

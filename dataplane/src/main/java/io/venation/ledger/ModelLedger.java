@@ -301,6 +301,8 @@ public class ModelLedger implements AutoCloseable {
     /** All frames that the nodes have sent. */
     private final List<byte[]> offered = new ArrayList<>();
 
+    private boolean restartsMembers = true;
+
     /**
      * Creates a ledger.
      *
@@ -314,6 +316,11 @@ public class ModelLedger implements AutoCloseable {
         lossRate = random.nextDouble(HIGHEST_LOSS_RATE);
         attackRate = random.nextDouble(HIGHEST_ATTACK_RATE);
         world.after(random.nextLong(LONGEST_TERM_MS), this::disturb);
+    }
+
+    /** Lets members apply their logs again only after a crash of their node. With long logs, this saves most of the time of a run. */
+    void restartOnlyAfterCrashes() {
+        restartsMembers = false;
     }
 
     /**
@@ -527,7 +534,9 @@ public class ModelLedger implements AutoCloseable {
             final List<Site> running = running(log);
             if (!running.isEmpty()) {
                 changeLeader(log);
-                running.get(random.nextInt(running.size())).restart(log.epoch);
+                if (restartsMembers) {
+                    running.get(random.nextInt(running.size())).restart(log.epoch);
+                }
             }
         }
     }

@@ -41,7 +41,7 @@ final class PlantedTransactionBugsTest {
 
     private enum Bug {
         ABORTS_AFTER_A_COMMIT(
-                0,
+                2,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -54,7 +54,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         OVERWRITES_A_DECISION(
-                2,
+                3,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -89,7 +89,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         LOCKS_NO_READS(
-                5,
+                17,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -100,7 +100,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         FORGETS_A_DECISION_TOO_EARLY(
-                13,
+                19,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -108,7 +108,7 @@ final class PlantedTransactionBugsTest {
                                 return List.of();
                             }
                         })),
-        SHOWS_FORGOTTEN_AS_AN_ABORT(59, () -> new BankScenario() {
+        SHOWS_FORGOTTEN_AS_AN_ABORT(38, () -> new BankScenario() {
             @Override
             TransactionOutcome.Kind concluded(final TransactionOutcome outcome) {
                 return outcome.kind() == TransactionOutcome.Kind.UNKNOWN

@@ -239,7 +239,8 @@ final class ProvisionalWritesTest {
         assertTrue(node(5).recover(List.of(nodes.get(4))));
         await(() -> node(5).state().epoch() > 2);
         world.divide(Map.of());
-        await(() -> !certified(node(1)).containsKey("shape") && !certified(node(2)).containsKey("shape"));
+        await(() ->
+                !certified(node(1)).containsKey("shape") && !certified(node(2)).containsKey("shape"));
         cutOffTheFirstTwo();
         write(1, "size", "small");
         await(() -> changes(2).equals(Map.of("size", "small")));
