@@ -26,42 +26,47 @@ static const uint8_t LOW_NIBBLE[R96_RULES][16] = {
 
 static inline void pair_indices(int rule, const uint8_t *source, uint16_t index[PAIRS]);
 
-/* Returns the length of a frame without the zeroes at its end, rounded up to 64 bytes. */
-static size_t used_length(const uint8_t *source)
+/* Returns whether 64 bytes are zero. For most other data, the first word decides. */
+static inline int is_zero(const uint8_t *source)
 {
-    size_t length = FRAME_LENGTH;
-    for (uint64_t any = 0; length > 0; length -= 64) {
-        uint64_t words[8];
-        memcpy(words, source + length - 64, sizeof words);
-        for (int i = 0; i < 8; i++) {
-            any |= words[i];
-        }
-        if (any != 0) {
-            break;
-        }
+    uint64_t any;
+    memcpy(&any, source, sizeof any);
+    if (any != 0) {
+        return 0;
     }
-    return length;
+    for (size_t i = sizeof any; i < 64; i += sizeof any) {
+        uint64_t word;
+        memcpy(&word, source + i, sizeof word);
+        any |= word;
+    }
+    return any == 0;
 }
 
 /*
- * Counts the pairs of classes. A frame with a short payload ends with zeroes, which are in class 0 under each rule. They are
- * added at once, because each increment of the same pair would wait for the one before.
+ * Counts the pairs of classes. Short payloads and the nodes of trees have long runs of zeroes, which are in class 0 under each
+ * rule. They are added at once, because each increment of the same pair would wait for the one before.
  */
 static void count_pairs(int rule, const uint8_t *source, ptrdiff_t ahead, uint16_t pairs[R96_CLASSES * R96_CLASSES])
 {
-    const size_t length = used_length(source);
+    unsigned zero_pairs = 0;
     memset(pairs, 0, 2 * R96_CLASSES * R96_CLASSES);
-    pairs[0] = (uint16_t)((FRAME_LENGTH - length) / 2);
-    for (size_t i = 0; i < length; i += 2 * PAIRS) {
-        uint16_t index[PAIRS];
-        if (ahead != 0 && i % 64 == 0) {
-            __builtin_prefetch(source + ahead + i, 1);
+    for (size_t line = 0; line < FRAME_LENGTH; line += 64) {
+        if (ahead != 0) {
+            __builtin_prefetch(source + ahead + line, 1);
         }
-        pair_indices(rule, source + i, index);
-        for (int j = 0; j < PAIRS; j++) {
-            pairs[index[j]]++;
+        if (is_zero(source + line)) {
+            zero_pairs += 32;
+            continue;
+        }
+        for (size_t i = 0; i < 64; i += 2 * PAIRS) {
+            uint16_t index[PAIRS];
+            pair_indices(rule, source + line + i, index);
+            for (int j = 0; j < PAIRS; j++) {
+                pairs[index[j]]++;
+            }
         }
     }
+    pairs[0] = (uint16_t)(pairs[0] + zero_pairs);
 }
 
 void ISA(r96_histograms)(int rule, const uint8_t *source, ptrdiff_t stride, size_t count, uint8_t *histograms,

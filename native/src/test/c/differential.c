@@ -287,12 +287,13 @@ static void check_r96_constant(void)
     }
 }
 
-/* Checks frames that end with zeroes, like those with a short payload. */
+/* Checks frames with zeroes at the end, like those with a short payload, or in the middle, like the nodes of trees. */
 static void check_r96_padded(void)
 {
     for (size_t length = 0; length <= FRAME_LENGTH; length += 1 + random_below(64)) {
         uint8_t *frame = random_source(FRAME_LENGTH);
-        memset(frame + length, 0, FRAME_LENGTH - length);
+        const size_t rest = FRAME_LENGTH - length;
+        memset(frame + length, 0, random_below(2) == 0 ? rest : random_below(rest + 1));
         for (int rule = 0; rule < R96_RULES; rule++) {
             uint32_t counts[R96_CLASSES], expected[R96_CLASSES];
             reference_histogram(rule, frame, expected);
