@@ -57,7 +57,7 @@ public class ProvisionalWrites {
      * Writes that a node sends to the ledger at a time. The last one requests a receipt, so the members make a state soon. If one state
      * contained all the changes, the commands of others would wait for it.
      */
-    private static final int WINDOW = 256;
+    private static final int WINDOW = 160;
 
     /** The ledger counts as merging for this time after its last progress. */
     private static final long MERGING_NS = TimeUnit.SECONDS.toNanos(1);
