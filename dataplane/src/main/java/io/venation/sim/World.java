@@ -361,7 +361,12 @@ public final class World {
         to.deliver(from, message);
     }
 
-    private void trace(final String event) {
+    /**
+     * Adds a line to the trace, if this run has one.
+     *
+     * @param event what has happened now.
+     */
+    public void trace(final String event) {
         if (trace != null) {
             trace.accept("%,.3f ms  %s".formatted(nowNs / (double) NS_PER_MS, event));
         }

@@ -85,7 +85,7 @@ final class ReceiptShardingTest {
     @CsvSource({"5, 0, 1.15", "30, 0, 1.15", "60, 1000, 1.15", "200, 1000, 1.17"})
     void shouldBalanceReadsInTenIntervals(final int nodeCount, final int cacheSize, final double mostStored) {
         final ShardNetwork network = network(3, nodeCount, 100_000);
-        final ZipfReads reads = new ZipfReads(100_000, nodeCount, cacheSize);
+        final ZipfReads reads = new ZipfReads(100_000, nodeCount, cacheSize, new SplittableRandom(1));
         for (int interval = 0; interval < 10; interval++) {
             reads.run(network);
             network.step(shard -> true);

@@ -1,7 +1,9 @@
 package io.venation.cli;
 
+import io.venation.cam.LoadsScenario;
 import io.venation.cam.NetworkScenario;
 import io.venation.consensus.StrangersScenario;
+import io.venation.guest.GuestsScenario;
 import io.venation.ledger.BankScenario;
 import io.venation.ledger.CutScenario;
 import io.venation.ledger.LedgerScenario;
@@ -36,7 +38,8 @@ import picocli.CommandLine.Spec;
             "SCENARIO is one of: nodes (nodes join a network and broadcast messages), ledger (nodes share a map, and replace"
                     + " its members), bank (clients move money between several ledgers), cut (nodes change a map although the lines"
                     + " between them are cut), network (nodes store each frame several times, and replace lost copies), strangers"
-                    + " (nodes agree although some of them lie).",
+                    + " (nodes agree although some of them lie), loads (shards move until the nodes serve equally many reads), guests"
+                    + " (nodes admit strangers with proofs of work, and refuse stolen and old proofs).",
             "",
             "A seed determines a run. If one fails, the command prints how to repeat it, and which faults it needs.",
             "",
@@ -48,6 +51,10 @@ public final class SimCommand implements VenationCommand {
     private static final Map<String, Supplier<Scenario>> SCENARIOS = new TreeMap<>(Map.of(
             "cut",
             CutScenario::new,
+            "guests",
+            GuestsScenario::new,
+            "loads",
+            LoadsScenario::new,
             "ledger",
             LedgerScenario::new,
             "network",
@@ -120,6 +127,10 @@ public final class SimCommand implements VenationCommand {
                     .findFirst(); // in the order of the seeds
         }
         if (failed.isPresent()) {
+            if (traces) {
+                console.line(
+                        "the run has failed"); // ends the command if the failure was a closed output, as after `| head`
+            }
             console.error("seed " + failed.get().seed() + " fails. Searching for the faults that it needs");
             describe(name, failed.get(), simulation.reduce(failed.get()), json).forEach(console::line);
             return VenationMain.EXIT_FAILURE;

@@ -31,7 +31,6 @@ final class PublishedSystemsTest {
     private static final int COLUMN_COUNT = 4;
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
     private static final Pattern COMMAND = Pattern.compile("`venation ([^`]+)`");
-    private static final Pattern NO_COMMAND = Pattern.compile("none, see `(\\w+Test)`");
 
     /** The first three cells of a row. */
     private record Row(String published, String classes, String command) {}
@@ -108,13 +107,9 @@ final class PublishedSystemsTest {
     }
 
     @Test
-    void shouldNameATestIfThereIsNoCommand() throws IOException {
-        final Set<String> tests = fileNames("src/test/java");
+    void shouldNameACommandInEachRow() throws IOException {
         for (final Row row : rows()) {
-            if (!COMMAND.matcher(row.command()).matches()) {
-                final Matcher test = NO_COMMAND.matcher(row.command());
-                assertTrue(test.matches() && tests.contains(test.group(1) + ".java"), row::toString);
-            }
+            assertTrue(COMMAND.matcher(row.command()).matches(), row::toString);
         }
     }
 

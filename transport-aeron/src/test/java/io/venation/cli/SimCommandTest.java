@@ -64,7 +64,7 @@ final class SimCommandTest {
         assertEquals(2, CommandRun.of("sim", "shop").exitCode());
         assertTrue(CommandRun.of("sim", "shop")
                 .err()
-                .contains("shop: unknown scenario. Choose one of: bank, cut, ledger, network, nodes"));
+                .contains("shop: unknown scenario. Choose one of: bank, cut, guests, ledger, loads, network, nodes"));
         assertEquals(2, CommandRun.of("sim", "nodes", "--trace").exitCode());
     }
 }

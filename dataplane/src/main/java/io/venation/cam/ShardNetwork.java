@@ -1,8 +1,5 @@
 package io.venation.cam;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.venation.frame.LatticeFrame;
 import io.venation.receipt.Digest;
 import java.util.ArrayList;
@@ -115,29 +112,37 @@ final class ShardNetwork {
     /** Plans and joins until nothing changes any more. */
     void settle() {
         for (int i = 0; plan() || map.shards().stream().anyMatch(Shard::isChanging); i++) {
-            assertTrue(i < 1_000, "the plan does not end");
+            require(i < 1_000, "the plan does not end");
             join(shard -> true);
         }
     }
 
     /** Checks that a plan does only what it may do. */
     private void check(final ShardMap before, final ShardMap after) {
-        assertEquals(before.version() + 1, after.version());
+        require(before.version() + 1 == after.version(), "a plan skips a version");
         final Set<Digest> receiving = new HashSet<>();
         for (final Shard shard : after.shards()) {
-            assertTrue(shard.joining() == null || receiving.add(shard.joining()), "a node receives two shards");
-            assertTrue(shard.joining() == null || members.containsKey(shard.joining()), "an unknown node joins");
+            require(shard.joining() == null || receiving.add(shard.joining()), "a node receives two shards");
+            require(shard.joining() == null || members.containsKey(shard.joining()), "an unknown node joins");
         }
         for (int slot = 0; slot < LatticeFrame.LENGTH; slot++) {
             final Shard old = before.shards().get(before.shardOf(slot));
             final Shard next = after.shards().get(after.shardOf(slot));
             if (old != next) {
-                assertEquals(old.holders(), next.holders(), "holders change only if a node has joined");
-                assertTrue(
+                require(old.holders().equals(next.holders()), "a plan changes the holders");
+                require(
                         !old.isChanging() || !members.containsKey(old.joining()),
                         "a plan cancels a change in progress");
-                assertEquals(next.isChanging() ? after.version() : old.since(), next.since());
+                require(
+                        next.since() == (next.isChanging() ? after.version() : old.since()),
+                        "a shard has a wrong version");
             }
+        }
+    }
+
+    private static void require(final boolean condition, final String violation) {
+        if (!condition) {
+            throw new IllegalStateException(violation);
         }
     }
 

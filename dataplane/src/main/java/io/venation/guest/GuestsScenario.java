@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * Strangers visit three nodes of a public network for some days, each of 10 s. Honest strangers work for each beacon. Thieves show
  * the proofs of others, also very old ones. In the end, the honest strangers are guests of all three nodes.
  */
-class GuestsScenario implements Scenario {
+public class GuestsScenario implements Scenario {
     private static final Digest NETWORK = new Digest(1, 2, 3, 4);
     private static final int ZERO_BITS = 5;
     private static final long DAY_MS = 10_000;
@@ -49,6 +49,9 @@ class GuestsScenario implements Scenario {
     private final List<Proof> proofs = new ArrayList<>();
 
     private String violation;
+
+    /** Creates the scenario for one run. */
+    public GuestsScenario() {}
 
     /** Creates the guests of a node. Tests plant bugs here. */
     Guests guests(final ProofOfWork checking, final List<Digest> nodes) {

@@ -7,7 +7,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /** Simulates reads with a Zipf distribution. Each node reads as much as the others, and has a cache. */
@@ -15,7 +15,7 @@ final class ZipfReads {
     private static final int READS_PER_NODE = 2_000;
     private static final double EXPONENT = 0.99;
 
-    private final SplittableRandom random = new SplittableRandom(1);
+    private final RandomGenerator random;
     private final int cacheSize;
     /** By frame: the probability of this frame and the ones before it, up to a factor. */
     private final double[] sums;
@@ -29,13 +29,14 @@ final class ZipfReads {
     /** By node: index of the oldest frame. */
     private final int[] oldest;
 
-    ZipfReads(final int frameCount, final int nodeCount, final int cacheSize) {
+    ZipfReads(final int frameCount, final int nodeCount, final int cacheSize, final RandomGenerator random) {
+        this.random = random;
         this.cacheSize = cacheSize;
         slots = random.ints(frameCount, 0, LatticeFrame.LENGTH).toArray();
         sums = new double[frameCount];
         double sum = 0;
         for (int frame = 0; frame < frameCount; frame++) {
-            sum += Math.pow(frame + 1, -EXPONENT);
+            sum += StrictMath.pow(frame + 1, -EXPONENT);
             sums[frame] = sum;
         }
         cached = IntStream.range(0, nodeCount).mapToObj(node -> new BitSet()).toArray(BitSet[]::new);
