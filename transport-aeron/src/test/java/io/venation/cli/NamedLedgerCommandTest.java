@@ -128,6 +128,25 @@ final class NamedLedgerCommandTest {
         assertEquals("red\n", output("b", "get colour --latest --ledger lima"));
     }
 
+    @Test
+    void shouldMarkProvisionalValuesUntilAMajorityReturns() throws Exception {
+        final VenationNode a = launch("a");
+        final VenationNode b = launch("b");
+        output("b", "put colour green"); // so the nodes know each other
+        output("a", "create paris " + a.address() + " " + b.address());
+        output("a", "put colour blue --ledger paris");
+        b.close();
+        assertEquals(
+                "provisional, known to 1 of 2 nodes\n", output("a", "put size small --provisional --ledger paris"));
+        assertEquals("small  provisional\n", output("a", "get size --ledger paris"));
+        assertEquals("size  small  provisional\n", output("a", "scan s --ledger paris"));
+        launch("b", b.address());
+        while (!ledger("a", "scan s --ledger paris").out().equals("size  small\n")) {
+            Thread.sleep(20);
+        }
+        assertEquals("small\n", output("b", "get size --latest --ledger paris"));
+    }
+
     /**
      * A member that has missed a whole term of a leader copies it from the archive of another member. The others have forgotten its address,
      * and must elect a leader without it.
