@@ -26,6 +26,7 @@ public final class LoadsScenario implements Scenario {
     private final ShardNetwork network = new ShardNetwork(COPIES, ShardNetwork.node(0));
     private ZipfReads reads;
     private double load;
+    private double limit;
 
     /** Creates the scenario for one run. */
     public LoadsScenario() {}
@@ -46,6 +47,7 @@ public final class LoadsScenario implements Scenario {
 
     private void read(final World world) {
         load = ShardNetwork.largest(reads.run(network).values());
+        limit = Math.max(LOAD_LIMIT, NOISE * smallShardLoad());
         world.trace(String.format(
                 Locale.ROOT,
                 "%d nodes, %d shards: the busiest node serves %.2f times the mean",
@@ -63,14 +65,14 @@ public final class LoadsScenario implements Scenario {
 
     @Override
     public String missing(final World world) {
-        return load <= Math.max(LOAD_LIMIT, NOISE * smallShardLoad()) ? null : "a node serves too many reads";
+        return load <= limit ? null : "a node serves too many reads";
     }
 
     /** Returns the load that the busiest small shard causes at each of its holders. The plan does not split such a shard. */
     private double smallShardLoad() {
         final List<Long> counts = network.loads().reads();
         final double most = IntStream.range(0, counts.size())
-                .filter(shard -> network.map().slotCount(shard) <= ReceiptSharding.SMALL)
+                .filter(shard -> network.map().slotCount(shard) <= ReceiptSharding.SMALL_SLOT_COUNT)
                 .mapToLong(counts::get)
                 .max()
                 .orElse(0);

@@ -40,7 +40,7 @@ public final class ReceiptSharding {
     /** Successive busy intervals after which a shard is split. */
     private static final int BUSY_INTERVALS = 3;
     /** Slots of a shard that is not split for its reads. A few frames cause them, and each split would find them again. */
-    static final int SMALL = 64;
+    static final int SMALL_SLOT_COUNT = 64;
     /** A part of the nodes that moves shards at the same time: 1 / {@value}. */
     private static final int MOVING_PART = 4;
 
@@ -79,7 +79,7 @@ public final class ReceiptSharding {
             final int intervals = loads.busyIntervals().get(shard);
             if (intervals > 0
                     && intervals % BUSY_INTERVALS == 0
-                    && placement.size(shard) > SMALL
+                    && placement.size(shard) > SMALL_SLOT_COUNT
                     && placement.isBusy(shard)
                     && !placement.isChanging(shard)
                     && placement.shardCount() < ShardMap.SHARD_LIMIT) {

@@ -46,7 +46,7 @@ public class BankScenario implements Scenario {
     private static final long READ_MS = 200;
     private static final int MOST_STEPS = 12;
     private static final int LOSS_INTERVAL = 10;
-    /** One of so many runs has a fault that takes long to simulate. */
+    /** One of so many ledgers restarts its members often, and one of so many runs has late copies. Both take long to simulate. */
     private static final int COSTLY_INTERVAL = 16;
     /** In some runs, a copy of each command arrives at this time. */
     private static final long LATE_MS = 150_000;

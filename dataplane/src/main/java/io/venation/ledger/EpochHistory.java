@@ -304,7 +304,7 @@ public final class EpochHistory {
     private boolean accepts(final Recovery recovery) {
         return latest().trust() == Epoch.Trust.MEMBERS // otherwise one liar could replace the others
                 && recovery.next().members().contains(recovery.node())
-                && (isEarlier(recovery.state()) || isValid(recovery.state(), recovery.certificate()))
+                && (beginsAfter(recovery.state()) || isValid(recovery.state(), recovery.certificate()))
                 && isValid(Recovery.statement(network, recovery.state(), recovery.next()), recovery.signature());
     }
 
@@ -312,7 +312,7 @@ public final class EpochHistory {
      * Returns whether this history begins after a state, so it cannot check the state. A recovery uses such a state if the latest members
      * have signed none. One of these members must still sign the recovery.
      */
-    private boolean isEarlier(final LedgerState state) {
+    private boolean beginsAfter(final LedgerState state) {
         return nonce == null && state.epoch() < epochs.getFirst().number();
     }
 
@@ -347,7 +347,7 @@ public final class EpochHistory {
                 yield next.generation() == before.latest().generation() + 1
                         && next.attempt() == before.lastRecovery() // otherwise it follows a rival
                         && before.latest().members().contains(recovery.node()) // otherwise a change may be missing
-                        && (isEarlier(recovery.state()) || before.signers(recovery.state()) != null);
+                        && (beginsAfter(recovery.state()) || before.signers(recovery.state()) != null);
             }
         };
     }

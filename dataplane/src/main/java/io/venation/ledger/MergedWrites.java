@@ -53,8 +53,8 @@ final class MergedWrites {
     /**
      * Merges a write.
      *
-     * @param isLocked whether a transaction has locked its key. The write then waits. After a recovery it becomes a conflict, because the
-     *     map would accept the later writes without it.
+     * @param isLocked whether a transaction has locked its key. The write then waits. If the ledger has ever been recovered, the write
+     *     becomes a conflict instead. Otherwise the map would merge later writes first, and then refuse this one.
      * @return {@link OrderedMap#DONE}, {@link OrderedMap#LOCKED}, or {@link OrderedMap#CONDITION_FAILED} if the write was merged before or
      *     the map lacks one that its writer had seen.
      */

@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Checks the receipts of other ledgers. For each of them, the map contains the current members, and the highest height in an accepted
- * receipt. Receipts that earlier members have signed are refused, because these members may no longer be trusted.
+ * Checks the receipts of other ledgers. For each of them, the map contains the latest members that a client has proved, and the highest
+ * height in an accepted receipt. It refuses receipts of earlier members, because these may no longer be trusted.
  *
  * <p>One thread.
  */

@@ -107,6 +107,7 @@ public class ProvisionalWrites {
     /** Counts the writes of the {@link #writer}. */
     private long counter;
 
+    /** Counts the writes since the start of this node, over all its writers. */
     private long writeCount;
     /** Number of the last write of this node that is on its disk. */
     private long durable;
@@ -218,7 +219,7 @@ public class ProvisionalWrites {
                 || latest.clock().counters().size() >= ProvisionalWrite.WRITER_LIMIT) {
             return null;
         }
-        if (writer == null || last(writer) < counter) { // after a recovery, others would wait for the lost writes
+        if (writer == null || last(writer) < counter) { // a recovery has lost writes, and others would wait for them
             writer = newWriter();
             counter = 0;
         }
@@ -501,7 +502,7 @@ public class ProvisionalWrites {
         if (outcome.result().length > 0 && outcome.result()[0] == OrderedMap.DONE) {
             sent = sent.with(write.writer(), write.counter());
             sentNs = host.nanoTime();
-        } else { // another node has sent it before
+        } else { // another node has sent it before, or its key is locked
             unsent.clear();
             return;
         }

@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A provisional write whose key had another value in the ledger when it was merged. The map keeps it in an entry of its own, until a user
- * deletes the entry.
+ * A provisional write whose key had another value when the ledger merged it, or was locked in a recovered ledger. The map keeps it in an
+ * entry of its own, until a user deletes the entry.
  *
  * <pre>
  *   conflicts/KEY/WRITER/COUNTER           the value

@@ -1,9 +1,17 @@
 package io.venation.cam;
 
-import io.venation.sim.ScenarioContract;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
-final class LoadsScenarioTest extends ScenarioContract {
-    LoadsScenarioTest() {
-        super(LoadsScenario::new, 4, 10);
+import io.venation.sim.Simulation;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class LoadsScenarioTest {
+    /** The first seeds fail without a plan. In the last two, one small shard is too busy. */
+    @ParameterizedTest
+    @ValueSource(longs = {38, 42, 48, 146, 438})
+    void shouldBalanceTheReads(final long seed) {
+        assertNull(new Simulation(LoadsScenario::new).run(seed, Set.of(), null).failure());
     }
 }

@@ -21,7 +21,8 @@ import picocli.CommandLine.Spec;
 /** Implements {@code venation ledger conflicts}. */
 @Command(
         name = "conflicts",
-        description = "Print the provisional values whose keys had got another value before the ledger merged them.",
+        description =
+                "Print the provisional values that the ledger could not merge, because their keys had changed or were locked.",
         footer = {
             "",
             "Each line contains the key, the value, the node that has written it, and the entry that contains the value. --take puts"

@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
             "SCENARIO is one of: nodes (nodes join a network and broadcast messages), ledger (nodes share a map, and replace"
                     + " its members), bank (clients move money between several ledgers), cut (nodes change a map although the lines"
                     + " between them are cut), network (nodes store each frame several times, and replace lost copies), strangers"
-                    + " (nodes agree although some of them lie), loads (shards move until the nodes serve equally many reads), guests"
+                    + " (nodes agree although some of them lie), loads (shards move to balance the reads of the nodes), guests"
                     + " (nodes admit strangers with proofs of work, and refuse stolen and old proofs).",
             "",
             "A seed determines a run. If one fails, the command prints how to repeat it, and which faults it needs.",
@@ -128,8 +128,8 @@ public final class SimCommand implements VenationCommand {
         }
         if (failed.isPresent()) {
             if (traces) {
-                console.line(
-                        "the run has failed"); // ends the command if the failure was a closed output, as after `| head`
+                // throws if the output is closed, as after `| head`, which also fails the run
+                console.line("the run has failed");
             }
             console.error("seed " + failed.get().seed() + " fails. Searching for the faults that it needs");
             describe(name, failed.get(), simulation.reduce(failed.get()), json).forEach(console::line);

@@ -658,6 +658,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
      * @param key   up to 152 bytes.
      * @param value up to 1,024 bytes; null to delete the key.
      * @return the number of nodes that have the change on disk. It fails if the members do not trust each other, or if too many changes wait.
+     *     It also fails if the disk is full. The change can then still take effect.
      */
     public CompletableFuture<Integer> putProvisional(final byte[] key, final byte[] value) {
         final CompletableFuture<Integer> result = new CompletableFuture<>();
@@ -674,7 +675,9 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
                 result.completeExceptionally(e);
             } catch (final RuntimeException e) { // for example, the disk is full
                 result.completeExceptionally(new IOException(
-                        "the change is not on disk, but it can take effect later: " + e.getMessage(), e));
+                        "the change is not on disk (" + e.getMessage()
+                                + "), but can take effect later. Check the free space, then read the key",
+                        e));
             }
         });
         return result;

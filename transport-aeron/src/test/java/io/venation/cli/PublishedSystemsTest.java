@@ -55,8 +55,9 @@ final class PublishedSystemsTest {
         return CODE.matcher(cell).results().map(name -> name.group(1)).toList();
     }
 
-    /** Returns the names of the files below a directory, in all modules. */
-    private static Set<String> fileNames(final String directory) throws IOException {
+    /** Returns the names of the source files of all modules. */
+    private static Set<String> sourceFileNames() throws IOException {
+        final String directory = "src/main/java";
         final Set<String> names = new HashSet<>();
         try (DirectoryStream<Path> modules = Files.newDirectoryStream(ROOT)) {
             for (final Path module : modules) {
@@ -96,7 +97,7 @@ final class PublishedSystemsTest {
 
     @Test
     void shouldNameClassesThatExist() throws IOException {
-        final Set<String> sources = fileNames("src/main/java");
+        final Set<String> sources = sourceFileNames();
         for (final Row row : rows()) {
             final List<String> classes = names(row.classes());
             assertFalse(classes.isEmpty(), row::toString);
