@@ -66,6 +66,10 @@ public final class LedgerClient implements Ledger {
 
     private final Digest node;
     private final LogFrame frame;
+    /** The command in the frame, or null. */
+    private LogCommand sealed;
+
+    private int sealedLength;
     private final Connection connection;
     private final RandomGenerator random;
     /** Up to the latest epoch. */
@@ -189,7 +193,7 @@ public final class LedgerClient implements Ledger {
         final boolean isFirst = sentCount == 0;
         int work = 0;
         if (client == 0) {
-            if (!isRegistering && connection.offer(frame.entry(), frame.seal(registration))) {
+            if (!isRegistering && offer(registration)) {
                 isRegistering = true;
                 clientHistory = history;
                 work = 1;
@@ -206,6 +210,15 @@ public final class LedgerClient implements Ledger {
         return work;
     }
 
+    /** Seals a command only once if the connection refuses it, for example while the members have no leader. */
+    private boolean offer(final LogCommand command) {
+        if (!command.equals(sealed)) {
+            sealedLength = frame.seal(command);
+            sealed = command;
+        }
+        return connection.offer(frame.entry(), sealedLength);
+    }
+
     private boolean sendNext() {
         final List<LogCommand.Command> commands = new ArrayList<>();
         int space = COMMAND_LIMIT + LogCommand.Command.OVERHEAD;
@@ -218,7 +231,7 @@ public final class LedgerClient implements Ledger {
             commands.add(command);
         }
         final LogCommand next = new LogCommand.Batch(client, token, answered + sentCount + 1, answered, commands);
-        if (!connection.offer(frame.entry(), frame.seal(next))) {
+        if (!offer(next)) {
             return false;
         }
         sentCount += commands.size();
