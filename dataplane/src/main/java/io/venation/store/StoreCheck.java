@@ -47,6 +47,9 @@ final class StoreCheck {
     /** Frames without a journal record. */
     private final List<Digest> unrecorded = new ArrayList<>();
 
+    /** Empty slots without a record of their removal. Each damaged record can explain one. */
+    private int emptiedCount;
+
     private boolean areSlotsWhole = true;
 
     StoreCheck(final Path directory, final StoreListener listener) {
@@ -268,6 +271,10 @@ final class StoreCheck {
             if (damaged.count() > 0 && !OffHeap.isZero(digest, Digests.LENGTH)) {
                 unrecorded.add(Digest.read(digest));
             }
+        } else if (emptiedCount < damaged.count()
+                && OffHeap.isZero(digest, Digests.LENGTH)
+                && OffHeap.isZero(receiptDigest, Digests.LENGTH)) {
+            emptiedCount++;
         } else if (!isReceiptWhole) {
             areSlotsWhole = false;
             report(path, "the receipt in slot " + slot + " differs from the journal", Digest.read(digest));
