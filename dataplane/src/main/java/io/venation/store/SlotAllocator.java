@@ -47,7 +47,7 @@ final class SlotAllocator {
     /** Ensures that this many slots are free or new. Creates segments if necessary. */
     void ensureRoom(final int count) throws IOException {
         if (state.free.count() < count && isRetiredFree()) {
-            retired.moveTo(state.free);
+            freeRetired();
         }
         while (segments.slotCount() < state.slotCount + Math.max(0, count - state.free.count())) {
             segments.create(hasHugePages);
@@ -146,8 +146,17 @@ final class SlotAllocator {
             if (!isReused) {
                 segments.release(retired);
             }
-            retired.moveTo(state.free);
+            freeRetired();
         }
+    }
+
+    /** The next frames get the slots in ascending order. So neighbours need one write, and share their pages of the tables. */
+    private void freeRetired() {
+        final long[] ascending = retired.sorted();
+        for (int i = ascending.length - 1; i >= 0; i--) {
+            state.free.push(ascending[i]);
+        }
+        retired.clear();
     }
 
     private boolean isRetiredFree() {

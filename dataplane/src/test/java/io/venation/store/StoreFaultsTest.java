@@ -22,6 +22,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -509,6 +511,28 @@ class StoreFaultsTest extends StoreFixture {
             StoreFiles.writeZeroes(segment, offset, 2L * LatticeFrame.LENGTH);
         }
         assertAllThere("of which 0 were verified");
+    }
+
+    /** Scattered frames would need more writes to the disk. */
+    @Test
+    void shouldReuseSlotsInAscendingOrder() throws IOException {
+        final int count = 20;
+        try (MappedFrameStore store = open()) {
+            final Set<Digest> freed = new HashSet<>();
+            final List<Long> addresses = new ArrayList<>();
+            for (long value = 10; value < 10 + count; value++) {
+                digest(value);
+                freed.add(Digest.read(digest));
+                addresses.add(store.get(digest));
+            }
+            store.free(freed);
+            store.force();
+
+            for (int i = 0; i < count; i++) {
+                put(store, COUNT + i);
+                assertEquals(addresses.get(i), store.get(digest));
+            }
+        }
     }
 
     @Test
