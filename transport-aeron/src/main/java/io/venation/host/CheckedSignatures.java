@@ -9,13 +9,14 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 
 /**
- * Remembers the last valid signatures of a ledger, so that {@link #isValid} rarely checks one again. All receipts of a state have the same
- * signatures. A member also meets those of a hand-over three times: as votes, in the receipt, and in the first command of the next epoch.
+ * Remembers the last valid signatures of a node's ledgers, so that {@link #isValid} rarely checks one again. All receipts of a state have
+ * the same signatures. A member also meets those of a hand-over three times: as votes, in the receipt, and in the first command of the next
+ * epoch. If a node keeps two ledgers of a transaction, the votes of one return as receipts in the log of the other.
  *
  * <p>Thread-safe.
  */
-final class CheckedSignatures implements Signer {
-    private static final int SLOT_COUNT = 256;
+final class CheckedSignatures {
+    private static final int SLOT_COUNT = 1_024;
 
     private record Valid(Digest node, Statement statement, Signature signature) {
         int slot() {
@@ -23,20 +24,7 @@ final class CheckedSignatures implements Signer {
         }
     }
 
-    private final Digest self;
-    private final Signer signer;
     private final AtomicReferenceArray<Valid> slots = new AtomicReferenceArray<>(SLOT_COUNT);
-
-    /**
-     * Creates an object that knows no signature.
-     *
-     * @param self   id of this node.
-     * @param signer has its key, and checks the signatures of others.
-     */
-    CheckedSignatures(final Digest self, final Signer signer) {
-        this.self = self;
-        this.signer = signer;
-    }
 
     private void add(final Valid valid) {
         slots.set(valid.slot(), valid);
@@ -54,25 +42,35 @@ final class CheckedSignatures implements Signer {
         return true;
     }
 
-    @Override
-    public void sign(final Statement statement, final Consumer<Signature> onSigned) {
-        signer.sign(statement, signature -> {
-            add(new Valid(self, statement, signature));
-            onSigned.accept(signature);
-        });
-    }
-
-    @Override
-    public void verify(
-            final Digest node,
-            final Statement statement,
-            final Signature signature,
-            final Consumer<Boolean> onVerified) {
-        signer.verify(node, statement, signature, isValid -> {
-            if (isValid) {
-                add(new Valid(node, statement, signature));
+    /**
+     * Returns a signer that adds its valid signatures to this object.
+     *
+     * @param self   id of this node.
+     * @param signer has its key, and checks the signatures of others.
+     */
+    Signer watch(final Digest self, final Signer signer) {
+        return new Signer() {
+            @Override
+            public void sign(final Statement statement, final Consumer<Signature> onSigned) {
+                signer.sign(statement, signature -> {
+                    add(new Valid(self, statement, signature));
+                    onSigned.accept(signature);
+                });
             }
-            onVerified.accept(isValid);
-        });
+
+            @Override
+            public void verify(
+                    final Digest node,
+                    final Statement statement,
+                    final Signature signature,
+                    final Consumer<Boolean> onVerified) {
+                signer.verify(node, statement, signature, isValid -> {
+                    if (isValid) {
+                        add(new Valid(node, statement, signature));
+                    }
+                    onVerified.accept(isValid);
+                });
+            }
+        };
     }
 }

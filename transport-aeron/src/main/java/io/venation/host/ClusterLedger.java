@@ -28,6 +28,7 @@ import io.venation.ledger.StateProof;
 import io.venation.ledger.TransactionMap;
 import io.venation.node.Certificate;
 import io.venation.node.Message;
+import io.venation.node.Signer;
 import io.venation.receipt.Digest;
 import io.venation.security.DatagramKeys;
 import io.venation.security.NodeId;
@@ -93,6 +94,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
             NodeChannels channels,
             EmbeddedDriver driver,
             Supplier<List<Digest>> neighbours,
+            CheckedSignatures signatures,
             ErrorHandler errors) {}
 
     /** A command of the application. */
@@ -197,10 +199,10 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         site = new ClusterSite(shared.driver, shared.channels.name(), streams, directory.ledger(), errors);
         EpochMember.hideLogsWithoutArchive(site);
         thread = new NodeThread("ledger", this::releaseStore, errors);
-        final CheckedSignatures signatures = new CheckedSignatures(self, new KeySigner(key, thread));
-        this.founding = new EpochHistory(founding.latest(), founding.nonce(), signatures::isValid);
+        final Signer signer = shared.signatures.watch(self, new KeySigner(key, thread));
+        this.founding = new EpochHistory(founding.latest(), founding.nonce(), shared.signatures::isValid);
         final ProtocolHost.Node parts = new ProtocolHost.Node(
-                self, thread, directory, signatures, clock, SystemEpochClock.INSTANCE, new SecureRandom(), errors);
+                self, thread, directory, signer, clock, SystemEpochClock.INSTANCE, new SecureRandom(), errors);
         host = new ProtocolHost(parts, EPOCHS, codec, output);
         consensusHost = new ProtocolHost(parts, CONSENSUS, consensusCodec, output);
         clusters = new EpochClusters(
@@ -239,7 +241,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         final ClusterLedger ledger;
         try {
             ledger = new ClusterLedger(
-                    new Shared(peers, channels, driver, neighbours, errors),
+                    new Shared(peers, channels, driver, neighbours, new CheckedSignatures(), errors),
                     directory,
                     owner.founding().history(),
                     ClusterStreams.MAIN,
@@ -271,7 +273,8 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
                         new ClusterStreams(definition.number()),
                         (to, message) -> shared.peers.send(to, NamedLedgers.wrap(id, message)),
                         " --ledger " + definition.name())
-                .launch(map -> new TransactionMap(map, id, Set.copyOf(definition.earlier()), Certificate::isValid));
+                .launch(map ->
+                        new TransactionMap(map, id, Set.copyOf(definition.earlier()), shared.signatures::isValid));
     }
 
     private ClusterLedger launch(final Function<RootedStore, StateMachine> applications) throws IOException {
