@@ -164,7 +164,7 @@ final class TransactionAttempt {
         then.accept(status, decision);
         for (int i = 1; i < ledgers.size(); i++) {
             if (prepared.get(i) == TransactionStatus.PREPARED) {
-                client.resolve(ledgers.get(i), ledgers.getFirst(), decision, () -> {});
+                client.resolveSoon(ledgers.get(i), ledgers.getFirst(), decision);
             }
         }
     }

@@ -5,8 +5,10 @@ import io.venation.codec.ledger.TransactionStep;
 import io.venation.ledger.TransactionTable.Participant;
 import io.venation.node.Host;
 import io.venation.receipt.Digest;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Queue;
 import java.util.SequencedCollection;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -74,10 +76,19 @@ public final class TransactionClient {
 
         private volatile boolean isRemoved;
 
+        /** Submits the {@code RESOLVE} commands that wait, see {@link #resolveSoon}. */
+        private final Queue<Runnable> decisions = new ArrayDeque<>();
+
         Access(final Ledger ledger, final Supplier<EpochHistory> history, final Predicate<Digest> homes) {
             this.homes = homes;
             this.ledger = ledger;
             this.history = history;
+        }
+
+        void sendDecisions() {
+            while (!decisions.isEmpty()) {
+                decisions.remove().run();
+            }
         }
     }
 
@@ -187,6 +198,9 @@ public final class TransactionClient {
     void submit(final Digest ledger, final byte[] command, final BiConsumer<TransactionResult, CommitReceipt> then) {
         final Access access = ledgers.get(ledger);
         final boolean withReceipt = command[0] != TransactionStep.RESOLVE.value();
+        if (withReceipt) {
+            access.sendDecisions();
+        }
         final long position = access.ledger.submit(
                 new UnsafeBuffer(command),
                 0,
@@ -299,6 +313,16 @@ public final class TransactionClient {
                 home.ledger(),
                 TransactionCommand.abort(home.id()).toBytes(),
                 (result, receipt) -> then.accept(result.status(), receipt));
+    }
+
+    /**
+     * Sends a decision after the actions that wait for the thread, or directly before their first command for the same ledger. So the next
+     * transaction of the application usually shares a frame with it, and does not wait for a separate write of the log.
+     */
+    void resolveSoon(final Participant lock, final Participant home, final CommitReceipt decision) {
+        final Access access = ledgers.get(lock.ledger());
+        access.decisions.add(() -> resolve(lock, home, decision, () -> {}));
+        execute(access::sendDecisions);
     }
 
     /** Sends a decision to a ledger that can have a lock. */

@@ -7,18 +7,23 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.codec.ledger.TransactionStep;
 import io.venation.node.Host;
 import io.venation.receipt.Digest;
 import io.venation.sim.Fault;
 import io.venation.sim.World;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.agrona.collections.MutableInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +112,69 @@ final class DistributedTransactionTest {
                     ledger::history);
         }
         return client;
+    }
+
+    /** Like a real client, this one runs each action later than its cause. The second transaction begins in the callback of the first. */
+    @Test
+    void shouldSubmitADecisionInTheSameActionAsTheNextCommand() {
+        try (ModelLedger _ = start(first, second);
+                ModelLedger _ = start(second, first)) {
+            world.run(1_000);
+            final Host host = hosts.get(first);
+            final List<List<TransactionStep>> stepsByAction = new ArrayList<>();
+            final TransactionClient client = new TransactionClient(new TransactionClient.Environment() {
+                private final Queue<Runnable> actions = new ArrayDeque<>();
+
+                @Override
+                public long clockMs() {
+                    return host.clockMs();
+                }
+
+                @Override
+                public RandomGenerator random() {
+                    return host.random();
+                }
+
+                @Override
+                public void after(final long delayMs, final Runnable action) {
+                    host.after(delayMs, () -> execute(action));
+                }
+
+                @Override
+                public void execute(final Runnable action) {
+                    actions.add(action);
+                    host.after(0, () -> {
+                        stepsByAction.add(new ArrayList<>());
+                        actions.remove().run();
+                    });
+                }
+            });
+            final LedgerNode home = world.protocol(first, LedgerNode.class);
+            final LedgerNode other = world.protocol(second, LedgerNode.class);
+            final Digest paris = client.add(home, home::history);
+            final Digest tokyo = client.add(
+                    (command, offset, length, withReceipt, then) -> {
+                        stepsByAction.getLast().add(TransactionStep.get(command.getByte(offset)));
+                        return other.submit(command, offset, length, withReceipt, then);
+                    },
+                    other::history);
+            final byte[] key = {1};
+            final Supplier<DistributedTransaction> both = () ->
+                    new DistributedTransaction(client).put(paris, key, key).put(tokyo, key, key);
+            final List<TransactionOutcome> outcomes = new ArrayList<>();
+
+            both.get().runOnce(_ -> both.get().runOnce(outcomes::add));
+            world.run(20_000);
+
+            assertEquals(TransactionOutcome.Kind.COMMITTED, outcomes.getFirst().kind());
+            stepsByAction.removeIf(steps -> steps.isEmpty() || steps.contains(TransactionStep.INTRODUCE));
+            assertEquals(
+                    List.of(
+                            List.of(TransactionStep.PREPARE),
+                            List.of(TransactionStep.RESOLVE, TransactionStep.PREPARE),
+                            List.of(TransactionStep.RESOLVE)),
+                    stepsByAction);
+        }
     }
 
     /** The first transaction stops after its PREPARE, so its lock stays. */
