@@ -10,7 +10,8 @@ import java.util.stream.IntStream;
 
 /**
  * Lets 35 to 40 nodes read frames, some of them much more often than others. {@link ReceiptSharding} plans after each interval. In the end,
- * no node serves much more than the mean, unless one small shard alone causes this. The scenario has no messages and no faults: {@link NetworkScenario} moves the frames.
+ * no node serves much more than the mean, unless one small shard alone causes this.
+ * The scenario has no messages and no faults: {@link NetworkScenario} moves the frames.
  */
 public final class LoadsScenario implements Scenario {
     private static final int FEWEST_NODES = 35;

@@ -145,10 +145,15 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     /** Copies the latest state. A member that is behind makes it itself, unless it no longer advances. */
     private void follow() {
         final LedgerMember current = members.get(protocol.history().latest());
-        if (current == null || !current.hasAdvanced()) {
+        if ((current == null || !current.hasAdvanced()) && !postponesCopy()) {
             states.follow();
             skip(current);
         }
+    }
+
+    /** While this node merges many writes, a copy would slow the members down, and the next states would replace most of its frames. */
+    private boolean postponesCopy() {
+        return provisionalWrites.isMergingMany() && states.canWait();
     }
 
     /** Lets a member that has missed too much continue with the copied state. In a cluster, it applies the log instead. */
@@ -683,7 +688,7 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
                     },
                     false);
         }
-        if (members.get(protocol.history().latest()) == null) {
+        if (members.get(protocol.history().latest()) == null && !postponesCopy()) {
             states.onState();
         }
     }

@@ -31,6 +31,8 @@ import java.util.stream.Stream;
 final class LocalStates {
     private static final long FETCH_MS = 10;
     private static final long FOLLOW_NS = TimeUnit.MILLISECONDS.toNanos(900);
+    private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(5);
+
     /** If no frame arrives for so long, the others have freed the state. */
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(2);
 
@@ -146,6 +148,11 @@ final class LocalStates {
         if (isNew(head.state()) && isPinned(head.state().stateRoot())) {
             copied = head;
         }
+    }
+
+    /** Returns whether the next copy can wait, because this node had the latest state in the last five seconds. */
+    boolean canWait() {
+        return isFollowing && host.nanoTime() - copiedNs < WAIT_NS;
     }
 
     /** Copies the latest state, unless the last attempt began less than a second ago. */

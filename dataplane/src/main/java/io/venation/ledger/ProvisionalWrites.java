@@ -57,7 +57,7 @@ public class ProvisionalWrites {
      * Writes that a node sends to the ledger at a time. The last one requests a receipt, so the members make a state soon. If one state
      * contained all the changes, the commands of others would wait for it.
      */
-    private static final int WINDOW = 160;
+    private static final int WINDOW = 112;
 
     /** The ledger counts as merging for this time after its last progress. */
     private static final long MERGING_NS = TimeUnit.SECONDS.toNanos(1);
@@ -465,6 +465,11 @@ public class ProvisionalWrites {
         if (!next.isEmpty()) {
             host.send(to, new BranchMessage.Writes(next));
         }
+    }
+
+    /** Returns whether the ledger merges writes for this node now, and more than a window of them remains. */
+    boolean isMergingMany() {
+        return unsent.size() > WINDOW && host.nanoTime() - sentNs < MERGING_NS;
     }
 
     /** Returns the writes for the ledger, in their order. */

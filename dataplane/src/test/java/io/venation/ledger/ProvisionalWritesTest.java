@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.venation.receipt.Digest;
 import io.venation.sim.World;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +30,9 @@ final class ProvisionalWritesTest {
     private final World world = new World(7, Set.of(), null);
     private final List<Digest> nodes = Stream.generate(world::newId).limit(5).toList();
     private final EpochHistory founding = new EpochHistory(nodes.getFirst(), nodes.getFirst(), world::isValid);
+    /** Nodes that announce nothing, so that no other node can merge their writes. */
+    private final Set<Digest> silent = new HashSet<>();
+
     private final ModelLedger ledger = new ModelLedger(
             world,
             (host, store, kernels, others, clusters) -> new LedgerNode(
@@ -38,7 +44,7 @@ final class ProvisionalWritesTest {
                     others,
                     clusters,
                     () -> nodes.stream()
-                            .filter(node -> !node.equals(host.self()))
+                            .filter(node -> !node.equals(host.self()) && !this.silent.contains(host.self()))
                             .toList()));
 
     @BeforeEach
@@ -124,6 +130,32 @@ final class ProvisionalWritesTest {
 
     private void cutOffTheFirstTwo() {
         world.divide(Map.of(nodes.get(0), 1, nodes.get(1), 1));
+    }
+
+    /** Other nodes copy a state each second. The writer postpones this, but not until the end of a long merge. */
+    @Test
+    void shouldCopyFewerStatesWhileItMergesManyWrites() {
+        final int count = 6_000;
+        silent.add(nodes.get(0));
+        world.divide(Map.of(nodes.get(0), 1));
+        for (int i = 0; i < count; i++) {
+            assertTrue(node(1).provisionalWrites().put(("key " + i).getBytes(US_ASCII), new byte[1], known -> {}));
+        }
+        world.run(2_000);
+        world.divide(Map.of());
+
+        final Map<LedgerState, Integer> copies = new HashMap<>(); // with the time for which each one was the latest
+        int mergeMs = 0;
+        for (; node(1).provisionalWrites().waitingCount() > 0; mergeMs += STEP_MS) {
+            assertTrue(mergeMs < STEP_LIMIT * STEP_MS, "the merge does not end");
+            copies.merge(node(1).localState(), STEP_MS, Integer::sum);
+            world.run(STEP_MS);
+        }
+
+        final String result = copies.values() + " of " + mergeMs + " ms";
+        assertTrue(mergeMs > 12_000, result);
+        assertTrue(copies.size() < mergeMs / 2_000, result);
+        assertTrue(Collections.max(copies.values()) < 7_000, result);
     }
 
     /** While the ledger merges many writes, nodes do not copy them. They must continue if the merging node stops. */
@@ -239,8 +271,9 @@ final class ProvisionalWritesTest {
         assertTrue(node(5).recover(List.of(nodes.get(4))));
         await(() -> node(5).state().epoch() > 2);
         world.divide(Map.of());
-        await(() ->
-                !certified(node(1)).containsKey("shape") && !certified(node(2)).containsKey("shape"));
+        final Map<String, String> recovered =
+                Map.of("colour", "green"); // a node has no state before it has copied this one
+        await(() -> certified(node(1)).equals(recovered) && certified(node(2)).equals(recovered));
         cutOffTheFirstTwo();
         write(1, "size", "small");
         await(() -> changes(2).equals(Map.of("size", "small")));
