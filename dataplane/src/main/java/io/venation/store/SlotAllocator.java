@@ -150,7 +150,10 @@ final class SlotAllocator {
         }
     }
 
-    /** The next frames get the slots in ascending order. So neighbours need one write, and share their pages of the tables. */
+    /**
+     * Frees the retired slots so that the next frames get them in ascending order. Adjacent frames then need only one write. Their digests
+     * and receipts also share pages.
+     */
     private void freeRetired() {
         final long[] ascending = retired.sorted();
         for (int i = ascending.length - 1; i >= 0; i--) {

@@ -47,8 +47,8 @@ final class StoreCheck {
     /** Frames without a journal record. */
     private final List<Digest> unrecorded = new ArrayList<>();
 
-    /** Empty slots without a record of their removal. Each damaged record can explain one. */
-    private int emptiedCount;
+    /** Empty slots that the undamaged records show as in use. A damaged record can be the removal of such a frame. */
+    private final SlotStack emptied = new SlotStack();
 
     private boolean areSlotsWhole = true;
 
@@ -141,6 +141,13 @@ final class StoreCheck {
         } else if (next < damaged.count()) {
             final int count = damaged.count() - next;
             report(journal, count + " records from " + damaged.get(next) + " on fail their checksums", null);
+        }
+        if (emptied.count() > 0) {
+            report(
+                    journal,
+                    "has no removal for " + emptied.count() + " of the empty slots, first for slot " + emptied.get(0)
+                            + ". Their frames were removed or are lost",
+                    null);
         }
     }
 
@@ -271,10 +278,10 @@ final class StoreCheck {
             if (damaged.count() > 0 && !OffHeap.isZero(digest, Digests.LENGTH)) {
                 unrecorded.add(Digest.read(digest));
             }
-        } else if (emptiedCount < damaged.count()
+        } else if (damaged.count() > 0
                 && OffHeap.isZero(digest, Digests.LENGTH)
                 && OffHeap.isZero(receiptDigest, Digests.LENGTH)) {
-            emptiedCount++;
+            emptied.push(slot);
         } else if (!isReceiptWhole) {
             areSlotsWhole = false;
             report(path, "the receipt in slot " + slot + " differs from the journal", Digest.read(digest));

@@ -220,6 +220,19 @@ class StoreBitFlipTest {
         assertEquals(List.of(), check(new TreeSet<>(), false, "restored"));
     }
 
+    /** The record frees a slot that no later frame has used. The check cannot tell this from a lost frame. */
+    @Test
+    void shouldReportAnEmptySlotWhoseRemovalIsDamaged() throws IOException {
+        copy(folder.resolve("closed"), directory);
+        flip(directory.resolve("journal-00000000"), Region.record(541), 0);
+        assertEquals(
+                List.of(
+                        "journal-00000000: record 541 fails its checksum",
+                        "journal-00000000: has no removal for 1 of the empty slots, first for slot 191. Their frames were removed or are lost"),
+                check(new TreeSet<>(), false, "removal"));
+        assertEquals(List.of(), check(new TreeSet<>(), false, "restored"));
+    }
+
     @Test
     void shouldReportADamagedPositionInAnotherLog() throws IOException {
         copy(folder.resolve("closed"), directory);
