@@ -142,7 +142,7 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         follow(); // last, because it fails if the disk is full
     }
 
-    /** Copies the latest state. A member that is behind makes it itself, unless it no longer advances. */
+    /** Copies the latest state, unless {@link #postponesCopy}. A member that is behind makes it itself, unless it no longer advances. */
     private void follow() {
         final LedgerMember current = members.get(protocol.history().latest());
         if ((current == null || !current.hasAdvanced()) && !postponesCopy()) {
@@ -151,7 +151,10 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         }
     }
 
-    /** While this node merges many writes, a copy would slow the members down, and the next states would replace most of its frames. */
+    /**
+     * Returns whether the next copy waits, because the ledger is merging many writes from this node. A copy would slow the members down. The
+     * next states would also replace most of its frames.
+     */
     private boolean postponesCopy() {
         return provisionalWrites.isMergingMany() && states.canWait();
     }

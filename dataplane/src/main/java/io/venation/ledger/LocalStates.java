@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 /**
  * The certified states in the store of a node. A member makes them itself. Every other node copies the latest one about once a
  * second. So it can read the ledger alone, it can soon become a member, and it has the state if a majority of the members is lost.
+ * A node that sends many provisional writes copies less often, see {@link #canWait}.
  *
  * <pre>
  *   certified ─► copy the frames that the store lacks ─► pin ─► force ─► record; unpin the one before ─► free its frames
@@ -31,7 +32,8 @@ import java.util.stream.Stream;
 final class LocalStates {
     private static final long FETCH_MS = 10;
     private static final long FOLLOW_NS = TimeUnit.MILLISECONDS.toNanos(900);
-    private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(5);
+    /** A node can postpone the next copy for this time after the last one. */
+    private static final long POSTPONE_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** If no frame arrives for so long, the others have freed the state. */
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(2);
@@ -150,9 +152,9 @@ final class LocalStates {
         }
     }
 
-    /** Returns whether the next copy can wait, because this node had the latest state in the last five seconds. */
+    /** Returns whether the next copy can wait, because this node had the latest state less than {@link #POSTPONE_NS} ago. */
     boolean canWait() {
-        return isFollowing && host.nanoTime() - copiedNs < WAIT_NS;
+        return isFollowing && host.nanoTime() - copiedNs < POSTPONE_NS;
     }
 
     /** Copies the latest state, unless the last attempt began less than a second ago. */

@@ -467,7 +467,7 @@ public class ProvisionalWrites {
         }
     }
 
-    /** Returns whether the ledger merges writes for this node now, and more than a window of them remains. */
+    /** Returns whether the ledger is merging writes from this node, and more than {@link #WINDOW} are still unsent. */
     boolean isMergingMany() {
         return unsent.size() > WINDOW && host.nanoTime() - sentNs < MERGING_NS;
     }

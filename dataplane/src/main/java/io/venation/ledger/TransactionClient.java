@@ -42,6 +42,11 @@ public final class TransactionClient {
 
         /** Runs an action on the thread, at once or soon. */
         void execute(Runnable action);
+
+        /** Returns whether each ledger puts consecutive commands into one frame, in their order. Then a decision can wait for the next command. */
+        default boolean sharesFrames() {
+            return false;
+        }
     }
 
     /** Uses the thread of a host, on which all calls happen. */
@@ -76,8 +81,8 @@ public final class TransactionClient {
 
         private volatile boolean isRemoved;
 
-        /** Submits the {@code RESOLVE} commands that wait, see {@link #resolveSoon}. */
-        private final Queue<Runnable> decisions = new ArrayDeque<>();
+        /** Actions that each submit a postponed {@code RESOLVE}, see {@link #resolveSoon}. */
+        private final Queue<Runnable> pendingResolves = new ArrayDeque<>();
 
         Access(final Ledger ledger, final Supplier<EpochHistory> history, final Predicate<Digest> homes) {
             this.homes = homes;
@@ -85,9 +90,9 @@ public final class TransactionClient {
             this.history = history;
         }
 
-        void sendDecisions() {
-            while (!decisions.isEmpty()) {
-                decisions.remove().run();
+        void submitResolves() {
+            while (!pendingResolves.isEmpty()) {
+                pendingResolves.remove().run();
             }
         }
     }
@@ -198,8 +203,8 @@ public final class TransactionClient {
     void submit(final Digest ledger, final byte[] command, final BiConsumer<TransactionResult, CommitReceipt> then) {
         final Access access = ledgers.get(ledger);
         final boolean withReceipt = command[0] != TransactionStep.RESOLVE.value();
-        if (withReceipt) {
-            access.sendDecisions();
+        if (withReceipt) { // not for a RESOLVE, which would reverse the order of the queue
+            access.submitResolves();
         }
         final long position = access.ledger.submit(
                 new UnsafeBuffer(command),
@@ -316,13 +321,19 @@ public final class TransactionClient {
     }
 
     /**
-     * Sends a decision after the actions that wait for the thread, or directly before their first command for the same ledger. So the next
-     * transaction of the application usually shares a frame with it, and does not wait for a separate write of the log.
+     * Sends a decision after the actions that already wait for the thread. If one of them submits a command to the same ledger, the decision
+     * goes directly before that command. Both then usually share a frame, so the command does not wait for a separate write of the log.
+     *
+     * <p>Without {@link Environment#sharesFrames}, this method sends the decision at once, because the command could overtake it.
      */
     void resolveSoon(final Participant lock, final Participant home, final CommitReceipt decision) {
         final Access access = ledgers.get(lock.ledger());
-        access.decisions.add(() -> resolve(lock, home, decision, () -> {}));
-        execute(access::sendDecisions);
+        access.pendingResolves.add(() -> resolve(lock, home, decision, () -> {}));
+        if (environment.sharesFrames()) {
+            execute(access::submitResolves);
+        } else {
+            access.submitResolves();
+        }
     }
 
     /** Sends a decision to a ledger that can have a lock. */

@@ -141,6 +141,11 @@ final class DistributedTransactionTest {
                 }
 
                 @Override
+                public boolean sharesFrames() {
+                    return true;
+                }
+
+                @Override
                 public void execute(final Runnable action) {
                     actions.add(action);
                     host.after(0, () -> {

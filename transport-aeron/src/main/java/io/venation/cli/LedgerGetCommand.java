@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
         description = "Print a value of the ledger, after checking the signatures of its members.",
         footer = {
             "",
-            "The value can be about a second old. With --latest, it contains all changes that have succeeded before.",
+            "The value is usually about a second old. With --latest, it contains all changes that have succeeded before.",
             "",
             "Without --latest and --proof, a provisional value can be printed, and is marked: see venation ledger put --help",
             "",

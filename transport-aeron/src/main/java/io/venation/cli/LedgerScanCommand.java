@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
         description = "Print the entries of the ledger whose keys begin with a prefix.",
         footer = {
             "",
-            "All entries are from the same state. They are sorted by the bytes of their keys. The state can be about a second old. With"
+            "All entries are from the same state. They are sorted by the bytes of their keys. The state is usually about a second old. With"
                     + " --latest, it contains all changes that have succeeded before.",
             "",
             "Without --latest, provisional values are included, and marked: see venation ledger put --help",

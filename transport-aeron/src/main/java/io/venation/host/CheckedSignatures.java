@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /**
  * Remembers the last valid signatures of a node's ledgers, so that {@link #isValid} rarely checks one again. All receipts of a state have
  * the same signatures. A member also meets those of a hand-over three times: as votes, in the receipt, and in the first command of the next
- * epoch. If a node keeps two ledgers of a transaction, the votes of one return as receipts in the log of the other.
+ * epoch. A member of two ledgers checks the votes of one, and then meets them in a receipt in the log of the other.
  *
  * <p>Thread-safe.
  */
@@ -43,12 +43,12 @@ final class CheckedSignatures {
     }
 
     /**
-     * Returns a signer that adds its valid signatures to this object.
+     * Returns a signer that delegates to another one. This object remembers each signature that it creates or finds valid.
      *
      * @param self   id of this node.
      * @param signer has its key, and checks the signatures of others.
      */
-    Signer watch(final Digest self, final Signer signer) {
+    Signer wrap(final Digest self, final Signer signer) {
         return new Signer() {
             @Override
             public void sign(final Statement statement, final Consumer<Signature> onSigned) {

@@ -199,7 +199,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         site = new ClusterSite(shared.driver, shared.channels.name(), streams, directory.ledger(), errors);
         EpochMember.hideLogsWithoutArchive(site);
         thread = new NodeThread("ledger", this::releaseStore, errors);
-        final Signer signer = shared.signatures.watch(self, new KeySigner(key, thread));
+        final Signer signer = shared.signatures.wrap(self, new KeySigner(key, thread));
         this.founding = new EpochHistory(founding.latest(), founding.nonce(), shared.signatures::isValid);
         final ProtocolHost.Node parts = new ProtocolHost.Node(
                 self, thread, directory, signer, clock, SystemEpochClock.INSTANCE, new SecureRandom(), errors);

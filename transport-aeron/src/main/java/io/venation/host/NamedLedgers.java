@@ -54,7 +54,7 @@ final class NamedLedgers implements AutoCloseable {
         this.main = main;
         this.key = key;
         this.errors = errors;
-        transactions = new Transactions(errors, known -> update());
+        transactions = new Transactions(errors, true, known -> update());
     }
 
     /** Starts the ledgers that this node knows, and repeats this once a second. */

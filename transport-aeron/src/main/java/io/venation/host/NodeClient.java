@@ -373,7 +373,7 @@ public final class NodeClient implements AutoCloseable {
      * Returns a state of the ledger, after checking its proof.
      *
      * @param isLatest whether the state must contain all commands that have an outcome. This takes some milliseconds more.
-     *                 Otherwise it is about a second old.
+     *                 Otherwise it is usually about a second old.
      * @return the proof.
      * @throws IOException if the node does not answer, does not allow it, or does not use the ledger.
      */

@@ -77,9 +77,10 @@ public final class Transactions implements AutoCloseable {
      * Creates an object without ledgers.
      *
      * @param errors      receives the exceptions of the thread.
+     * @param isNode      whether the ledgers run in this process. Otherwise the commands use several connections, and have no order.
      * @param update      adds the ledgers that are missing.
      */
-    Transactions(final ErrorHandler errors, final Update update) {
+    Transactions(final ErrorHandler errors, final boolean isNode, final Update update) {
         this.update = update;
         thread = new NodeThread("transactions", () -> {}, errors);
         final RandomGenerator random = new SecureRandom();
@@ -103,6 +104,11 @@ public final class Transactions implements AutoCloseable {
             public void execute(final Runnable action) {
                 thread.run(action);
             }
+
+            @Override
+            public boolean sharesFrames() {
+                return isNode;
+            }
         });
     }
 
@@ -116,7 +122,7 @@ public final class Transactions implements AutoCloseable {
      * @throws IOException if the node does not answer, or does not allow it.
      */
     public static Transactions connect(final Connector connector, final ErrorHandler errors) throws IOException {
-        final Transactions transactions = new Transactions(errors, known -> known.addRemote(connector, errors));
+        final Transactions transactions = new Transactions(errors, false, known -> known.addRemote(connector, errors));
         transactions.addRemote(connector, errors);
         return transactions;
     }

@@ -696,7 +696,7 @@ public final class VenationNode implements AutoCloseable {
 
     /**
      * Finds a snapshot in the network's store. If the copy of the ledger at this node has the name, this needs no other node, and the result
-     * can be about a second old, or older if this node is cut off. Any thread.
+     * can be about a second old. It is older if this node is cut off, or sends many provisional writes. Any thread.
      *
      * @param name of the snapshot.
      * @return its digest, or null if there is none.

@@ -37,7 +37,7 @@ final class CheckedSignaturesTest {
         final NodeKey key = new KeyDirectory(folder.resolve("keys"), new char[0]).key();
         final Digest self = key.id().digest();
         try (NodeThread thread = new NodeThread("ledger", () -> {}, Throwable::printStackTrace)) {
-            final Signer signer = signatures.watch(self, new KeySigner(key, thread));
+            final Signer signer = signatures.wrap(self, new KeySigner(key, thread));
             final CompletableFuture<Signature> signed = new CompletableFuture<>();
             signer.sign(statement(PARIS), signed::complete);
             final Signature signature = signed.join();
