@@ -142,7 +142,7 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         follow(); // last, because it fails if the disk is full
     }
 
-    /** Copies the latest state, unless {@link #postponesCopy}. A member that is behind makes it itself, unless it no longer advances. */
+    /** Copies the latest state, unless {@link #postponesCopy}. A member that still applies its log needs no copy. */
     private void follow() {
         final LedgerMember current = members.get(protocol.history().latest());
         if ((current == null || !current.hasAdvanced()) && !postponesCopy()) {

@@ -43,7 +43,10 @@ public final class TransactionClient {
         /** Runs an action on the thread, at once or soon. */
         void execute(Runnable action);
 
-        /** Returns whether each ledger puts consecutive commands into one frame, in their order. Then a decision can wait for the next command. */
+        /**
+         * Returns whether each ledger keeps the order of commands, and can put several of them into one frame. If so, the client sends a
+         * decision together with its next command.
+         */
         default boolean sharesFrames() {
             return false;
         }
@@ -327,12 +330,12 @@ public final class TransactionClient {
      * <p>Without {@link Environment#sharesFrames}, this method sends the decision at once, because the command could overtake it.
      */
     void resolveSoon(final Participant lock, final Participant home, final CommitReceipt decision) {
-        final Access access = ledgers.get(lock.ledger());
-        access.pendingResolves.add(() -> resolve(lock, home, decision, () -> {}));
         if (environment.sharesFrames()) {
+            final Access access = ledgers.get(lock.ledger());
+            access.pendingResolves.add(() -> resolve(lock, home, decision, () -> {}));
             execute(access::submitResolves);
         } else {
-            access.submitResolves();
+            resolve(lock, home, decision, () -> {});
         }
     }
 

@@ -145,8 +145,8 @@ final class StoreCheck {
         if (emptied.count() > 0) {
             report(
                     journal,
-                    "has no removal for " + emptied.count() + " of the empty slots, first for slot " + emptied.get(0)
-                            + ". Their frames were removed or are lost",
+                    "lists frames in slots that are empty: " + emptied.count() + " in all, from slot " + emptied.get(0)
+                            + " on. These frames were removed, or they are lost",
                     null);
         }
     }

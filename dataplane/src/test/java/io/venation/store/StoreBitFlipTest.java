@@ -228,7 +228,7 @@ class StoreBitFlipTest {
         assertEquals(
                 List.of(
                         "journal-00000000: record 541 fails its checksum",
-                        "journal-00000000: has no removal for 1 of the empty slots, first for slot 191. Their frames were removed or are lost"),
+                        "journal-00000000: lists frames in slots that are empty: 1 in all, from slot 191 on. These frames were removed, or they are lost"),
                 check(new TreeSet<>(), false, "removal"));
         assertEquals(List.of(), check(new TreeSet<>(), false, "restored"));
     }

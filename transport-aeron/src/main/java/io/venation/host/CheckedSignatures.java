@@ -43,7 +43,7 @@ final class CheckedSignatures {
     }
 
     /**
-     * Returns a signer that delegates to another one. This object remembers each signature that it creates or finds valid.
+     * Returns a signer that delegates to another one. This object remembers each signature that the signer creates or finds valid.
      *
      * @param self   id of this node.
      * @param signer has its key, and checks the signatures of others.
