@@ -138,25 +138,30 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         begin();
         end();
         accuse();
+        final boolean isPostponed = postponesCopy(); // the next line also repeats writes that the ledger has refused
         provisionalWrites.repeat();
-        follow(); // last, because it fails if the disk is full
+        if (!isPostponed) {
+            follow(); // last, because it fails if the disk is full
+        }
     }
 
-    /** Copies the latest state, unless {@link #postponesCopy}. A member that still applies its log needs no copy. */
+    /** Copies the latest state. A member that still applies its log needs no copy. */
     private void follow() {
         final LedgerMember current = members.get(protocol.history().latest());
-        if ((current == null || !current.hasAdvanced()) && !postponesCopy()) {
+        if (current == null || !current.hasAdvanced()) {
             states.follow();
             skip(current);
         }
     }
 
     /**
-     * Returns whether the next copy waits, because the ledger is merging many writes from this node. A copy would slow the members down. The
-     * next states would also replace most of its frames.
+     * Returns whether the next copy waits, because this node is no member and has many writes for the ledger. A copy would slow the members down. The next
+     * states would also replace most of its frames.
      */
     private boolean postponesCopy() {
-        return provisionalWrites.isMergingMany() && states.canWait();
+        return members.get(protocol.history().latest()) == null
+                && provisionalWrites.hasManyUnsent()
+                && states.canWait();
     }
 
     /** Lets a member that has missed too much continue with the copied state. In a cluster, it applies the log instead. */

@@ -152,9 +152,11 @@ final class LocalStates {
         }
     }
 
-    /** Returns whether the next copy can wait, because this node had the latest state less than {@link #POSTPONE_NS} ago. */
+    /** Returns whether this node lacks the latest state, and the copy can wait: it had that state less than {@link #POSTPONE_NS} ago. */
     boolean canWait() {
-        return isFollowing && host.nanoTime() - copiedNs < POSTPONE_NS;
+        return isFollowing
+                && host.nanoTime() - copiedNs < POSTPONE_NS
+                && !isPinned(protocol.state().stateRoot());
     }
 
     /** Copies the latest state, unless the last attempt began less than a second ago. */

@@ -35,8 +35,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  *                        └► the ledger, as soon as a majority is reachable: see MergedWrites
  * </pre>
  *
- * <p>All nodes that can reach each other soon have the same writes, and see the same values. Each of them sends the writes to the ledger.
- * If another node has sent them before, it waits, so most of the time only one does the work.
+ * <p>All nodes that can reach each other soon have the same writes, and see the same values. The writer sends its writes to the ledger at
+ * once. The other nodes try once a second, because the writer can be down or cut off. A node stops if the ledger already has a write, so
+ * most of the time only one does the work.
  *
  * <p>The writes are in an ordered map of their own, in the store of the ledger. Its keys are the id of the writer, the number of the
  * write, and the number of a part of its bytes.
@@ -121,6 +122,9 @@ public class ProvisionalWrites {
     /** The nodes that should send writes soon. */
     private final Set<Digest> requested = new HashSet<>();
 
+    /** The nodes that get a request after the current save. */
+    private final Set<Digest> postponed = new HashSet<>();
+
     /** Writes for the ledger, in their order. */
     private final Deque<ProvisionalWrite> unsent = new ArrayDeque<>();
 
@@ -200,7 +204,8 @@ public class ProvisionalWrites {
      *
      * @param key   up to 152 bytes. It must not be {@linkplain OrderedMap#isReserved reserved}.
      * @param value up to 1,024 bytes; null to delete the key.
-     * @param then  receives the number of nodes that have the change on disk: when all neighbours have it, or after 250 ms.
+     * @param then  receives the number of nodes that have the change on disk: when all neighbours have it, or after 250 ms. During a large
+     *              merge, this can be 1, because the neighbours then get the change from the ledger.
      * @return false if the members of the ledger do not trust each other, or if too many changes wait for it.
      * @throws IllegalArgumentException if the key or the value is too long, or the key is reserved.
      */
@@ -341,7 +346,8 @@ public class ProvisionalWrites {
 
     private void onSaved(final List<ProvisionalWrite> added, final long last) {
         added.stream().filter(write -> write.counter() > merged(write.writer())).forEach(branch::add);
-        if (last > durable) {
+        final boolean hasOwn = last > durable;
+        if (hasOwn) {
             durable = last;
             host.after(CONFIRM_MS, () -> {
                 overdue = Math.max(overdue, last);
@@ -349,7 +355,11 @@ public class ProvisionalWrites {
             });
         }
         announce();
-        merge();
+        postponed.forEach(this::request);
+        postponed.clear();
+        if (hasOwn || isMerging()) { // otherwise the writer probably sends them; if not, repeat() does
+            merge();
+        }
     }
 
     private void announce() {
@@ -398,24 +408,28 @@ public class ProvisionalWrites {
         switch (message) {
             case final BranchMessage.Known announced -> {
                 known.put(from, announced.clock());
-                request(from);
+                requestAfterSave(from);
                 confirm();
             }
-            case final BranchMessage.Want request -> send(from, request.clock());
+            case final BranchMessage.Want request -> {
+                if (!isMerging() || !hasManyUnsent()) { // otherwise the writes arrive sooner through the ledger
+                    send(from, request.clock());
+                }
+            }
             case final BranchMessage.Writes sentWrites -> {
                 requested.remove(from);
-                final List<ProvisionalWrite> next =
-                        sentWrites.writes().stream().filter(this::addNext).toList();
-                if (!next.isEmpty()) {
+                final int count = latest.size();
+                sentWrites.writes().forEach(this::addNext);
+                if (latest.size() > count) {
                     save();
-                    request(from);
+                    requestAfterSave(from);
                 }
             }
         }
     }
 
     /** Adds a write if this node has all that its writer had seen. */
-    private boolean addNext(final ProvisionalWrite write) {
+    private void addNext(final ProvisionalWrite write) {
         final boolean isNext = write.clock().counters().entrySet().stream()
                 .allMatch(seen -> seen.getKey().equals(write.writer())
                         ? last(seen.getKey()) == seen.getValue() - 1
@@ -423,7 +437,15 @@ public class ProvisionalWrites {
         if (isNext) {
             add(write);
         }
-        return isNext;
+    }
+
+    /** Requests writes when the current save has ended. So the disk limits the rate. */
+    private void requestAfterSave(final Digest from) {
+        if (saving == null) {
+            request(from);
+        } else {
+            postponed.add(from);
+        }
     }
 
     /** Requests the writes that another node has announced, and this one lacks. */
@@ -444,7 +466,7 @@ public class ProvisionalWrites {
      */
     private boolean isOvertaken(final VectorClock announced) {
         final long nowNs = host.nanoTime();
-        return nowNs - sentNs >= MERGING_NS
+        return !isMerging()
                 && announced.counters().keySet().stream()
                         .filter(id -> announced.get(id) > last(id))
                         .allMatch(id -> announced.get(id) - last(id) > WINDOW
@@ -467,9 +489,17 @@ public class ProvisionalWrites {
         }
     }
 
-    /** Returns whether the ledger is merging writes from this node, and more than {@link #WINDOW} are still unsent. */
-    boolean isMergingMany() {
-        return unsent.size() > WINDOW && host.nanoTime() - sentNs < MERGING_NS;
+    /** Returns whether the ledger is merging writes that this node sends. */
+    private boolean isMerging() {
+        return host.nanoTime() - sentNs < MERGING_NS;
+    }
+
+    /** Returns whether this node is sending writes to the ledger, or trying to, and more than {@link #WINDOW} remain. */
+    boolean hasManyUnsent() {
+        return sentCount > 0
+                && (isMerging()
+                        ? unsent.size() > WINDOW
+                        : unmerged().skip(WINDOW).findAny().isPresent());
     }
 
     /** Returns the writes for the ledger, in their order. */

@@ -2,6 +2,7 @@ package io.venation.ledger;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,12 +16,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes 3 to 5 of five simulated ones keep the ledger. */
 final class ProvisionalWritesTest {
@@ -33,19 +37,38 @@ final class ProvisionalWritesTest {
     /** Nodes that announce nothing, so that no other node can merge their writes. */
     private final Set<Digest> silent = new HashSet<>();
 
+    /** Nodes that have sent a provisional write to the ledger. */
+    private final Set<Digest> senders = new HashSet<>();
+
+    /** Nodes whose provisional writes never reach the ledger from them. */
+    private final Set<Digest> unanswered = new HashSet<>();
+
     private final ModelLedger ledger = new ModelLedger(
             world,
-            (host, store, kernels, others, clusters) -> new LedgerNode(
-                    host,
-                    founding,
-                    store,
-                    kernels,
-                    OrderedMap::new,
-                    others,
-                    clusters,
-                    () -> nodes.stream()
-                            .filter(node -> !node.equals(host.self()) && !this.silent.contains(host.self()))
-                            .toList()));
+            (host, store, kernels, others, clusters) ->
+                    new LedgerNode(
+                            host,
+                            founding,
+                            store,
+                            kernels,
+                            OrderedMap::new,
+                            others,
+                            clusters,
+                            () -> nodes.stream()
+                                    .filter(node -> !node.equals(host.self()) && !this.silent.contains(host.self()))
+                                    .toList()) {
+                        @Override
+                        ProvisionalWrites newProvisionalWrites(
+                                final LedgerProtocol known, final LocalStates local, final Ledger client) {
+                            return super.newProvisionalWrites(
+                                    known, local, (command, offset, length, withReceipt, then) -> {
+                                        senders.add(host.self());
+                                        return unanswered.contains(host.self())
+                                                ? 0
+                                                : client.submit(command, offset, length, withReceipt, then);
+                                    });
+                        }
+                    });
 
     @BeforeEach
     void start() {
@@ -138,9 +161,7 @@ final class ProvisionalWritesTest {
         final int count = 6_000;
         silent.add(nodes.get(0));
         world.divide(Map.of(nodes.get(0), 1));
-        for (int i = 0; i < count; i++) {
-            assertTrue(node(1).provisionalWrites().put(("key " + i).getBytes(US_ASCII), new byte[1], known -> {}));
-        }
+        writeMany(count);
         world.run(2_000);
         world.divide(Map.of());
 
@@ -158,14 +179,79 @@ final class ProvisionalWritesTest {
         assertTrue(Collections.max(copies.values()) < 7_000, result);
     }
 
+    private void writeMany(final int count) {
+        for (int i = 0; i < count; i++) {
+            assertTrue(node(1).provisionalWrites().put(("key " + i).getBytes(US_ASCII), new byte[1], known -> {}));
+        }
+    }
+
+    /** The writer learns of a new state before the ledger answers it. The length of the cut must not shorten the wait. */
+    @ParameterizedTest
+    @ValueSource(ints = {6_000, 8_000})
+    void shouldPostponeACopyBeforeTheLedgerAnswers(final int cutMs) {
+        silent.add(nodes.get(0));
+        unanswered.add(nodes.get(0));
+        world.divide(Map.of(nodes.get(0), 1));
+        writeMany(3_000);
+        world.run(cutMs);
+        put("colour", "blue");
+
+        world.divide(Map.of());
+        world.run(3_500);
+
+        assertNotEquals(node(1).state(), node(1).localState());
+        await(() -> "blue".equals(certified(node(1)).get("colour")));
+    }
+
+    @Test
+    void shouldCopyEachStateAgainIfOthersHaveMergedItsWrites() {
+        unanswered.add(nodes.get(0));
+        writeMany(3_000);
+        awaitMerged();
+
+        for (int i = 0; i < 3; i++) {
+            final long startNs = world.nanoTime();
+            put("colour", "blue" + i);
+            assertTrue(world.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(4));
+        }
+    }
+
+    @Test
+    void shouldNotSendManyWritesToOthersWhileItMergesThem() {
+        silent.add(nodes.get(0));
+        world.divide(Map.of(nodes.get(0), 1));
+        writeMany(3_000);
+        world.run(2_000);
+        world.divide(Map.of());
+        await(() -> certified(node(4)).size() > 1);
+
+        silent.clear();
+
+        await(() -> {
+            assertEquals(0, node(2).provisionalWrites().waitingCount());
+            return certified(node(4)).size() > 2_500;
+        });
+    }
+
+    @Test
+    void shouldSendTheWritesOfOthersOnlyAtItsNextRepetition() {
+        cutOffTheFirstTwo();
+        world.run(1_000 - TimeUnit.NANOSECONDS.toMillis(world.nanoTime()) % 1_000); // all nodes repeat at full seconds
+
+        write(1, "colour", "red");
+        await(() -> changes(2).equals(Map.of("colour", "red")));
+
+        assertEquals(Set.of(nodes.get(0)), senders);
+        world.run(1_000);
+        assertEquals(Set.of(nodes.get(0), nodes.get(1)), senders);
+    }
+
     /** While the ledger merges many writes, nodes do not copy them. They must continue if the merging node stops. */
     @Test
     void shouldMergeManyWritesIfTheirWriterStopsMeanwhile() {
         final int count = 2_000;
         cutOffTheFirstTwo();
-        for (int i = 0; i < count; i++) {
-            assertTrue(node(1).provisionalWrites().put(("key " + i).getBytes(US_ASCII), new byte[1], known -> {}));
-        }
+        writeMany(count);
         await(() -> node(2).provisionalWrites().waitingCount() == count);
         world.divide(Map.of(nodes.get(1), 1));
         await(() -> certified(node(4)).size() > 1);
@@ -203,6 +289,24 @@ final class ProvisionalWritesTest {
                         .map(key -> new String(key, US_ASCII))
                         .toList());
         return changes;
+    }
+
+    /** Neither writer has seen the other write, so the ids of the writers decide. */
+    @Test
+    void shouldOrderConcurrentWritesAsTheLedgerDoesLater() {
+        world.divide(Map.of(nodes.get(0), 1, nodes.get(1), 2));
+        write(1, "colour", "red");
+        write(2, "colour", "orange");
+
+        cutOffTheFirstTwo();
+        await(() -> node(1).provisionalWrites().waitingCount() == 2
+                && node(2).provisionalWrites().waitingCount() == 2);
+        await(() -> changes(1).equals(changes(2)));
+        final String seen = changes(1).get("colour");
+
+        world.divide(Map.of());
+        awaitMerged();
+        assertEquals(seen, certified(node(4)).get("colour"));
     }
 
     /** Another node merges the write, although its writer is lost for good. */
