@@ -116,17 +116,24 @@ final class BankLoad {
     private Operation transfers(
             final Transactions transactions, final IntUnaryOperator accounts, final Histogram attempts) {
         return (client, onEnd) -> new Transfer(
-                        accounts.applyAsInt(client), accounts.applyAsInt(client), attempts, onEnd)
+                        transactions, accounts.applyAsInt(client), accounts.applyAsInt(client), attempts, onEnd)
                 .run(new DistributedTransaction(transactions.client()));
     }
 
     private final class Transfer {
+        private final Transactions transactions;
         private final int from;
         private final int to;
         private final Histogram attempts;
         private final Runnable onEnd;
 
-        Transfer(final int from, final int to, final Histogram attempts, final Runnable onEnd) {
+        Transfer(
+                final Transactions transactions,
+                final int from,
+                final int to,
+                final Histogram attempts,
+                final Runnable onEnd) {
+            this.transactions = transactions;
             this.from = from;
             this.to = to;
             this.attempts = attempts;
@@ -141,16 +148,22 @@ final class BankLoad {
                     .expect(ids[1], key("account/", to), value(ofTo))
                     .put(ids[0], key("account/", from), value(ofFrom - 1))
                     .put(ids[1], key("account/", to), value(ofTo + 1))
-                    .runOnce(outcome -> {
-                        if (outcome.kind() == TransactionOutcome.Kind.COMMITTED) {
-                            balances.decrementAndGet(from);
-                            balances.incrementAndGet(ACCOUNT_COUNT + to);
-                            attempts.recordValue(outcome.attemptCount());
-                            onEnd.run();
-                        } else {
-                            transaction.retry(this::run);
-                        }
-                    });
+                    .runOnce(outcome -> end(transaction, outcome, outcome.attemptCount()));
+        }
+
+        private void end(
+                final DistributedTransaction transaction, final TransactionOutcome outcome, final int attemptCount) {
+            if (outcome.kind() == TransactionOutcome.Kind.COMMITTED) {
+                balances.decrementAndGet(from);
+                balances.incrementAndGet(ACCOUNT_COUNT + to);
+                attempts.recordValue(attemptCount);
+                onEnd.run();
+            } else if (outcome.kind() == TransactionOutcome.Kind.UNKNOWN && outcome.receipt() == null) {
+                DistributedTransaction.ask(
+                        transactions.client(), outcome.id(), next -> end(transaction, next, attemptCount));
+            } else {
+                transaction.retry(this::run);
+            }
         }
     }
 

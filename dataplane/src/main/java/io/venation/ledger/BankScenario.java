@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -48,6 +49,12 @@ public class BankScenario implements Scenario {
     private static final int LOSS_INTERVAL = 10;
     /** One of so many ledgers restarts its members often, and one of so many runs has late copies. Both take long to simulate. */
     private static final int COSTLY_INTERVAL = 16;
+    /** Most clients wait for their outcomes. Otherwise a ledger that never answers would go unnoticed. */
+    private static final int TIMEOUT_INTERVAL = 4;
+
+    /** A fault follows one of the first so many commands for a ledger. */
+    private static final int FAULTY_STEPS = 80;
+
     /** In some runs, a copy of each command arrives at this time. */
     private static final long LATE_MS = 150_000;
 
@@ -61,8 +68,12 @@ public class BankScenario implements Scenario {
         /** Commands that clients have sent. */
         private final List<TransactionCommand> sent = new ArrayList<>();
 
+        /** Commands until the one that a fault follows. */
+        private int stepsBeforeFault;
+
         Branch(final World world, final int index) {
             this.index = index;
+            stepsBeforeFault = world.random().nextInt(FAULTY_STEPS);
             for (int i = world.random().nextInt(MOST_NODES); i >= 0; i--) {
                 nodes.add(world.newId());
             }
@@ -171,6 +182,10 @@ public class BankScenario implements Scenario {
                     }
                 });
                 attack(bytes);
+                if (branch.stepsBeforeFault-- == 0) {
+                    process.world.after(
+                            process.world.random().nextLong(READ_MS), () -> interrupt(process.world, branch));
+                }
             }
             return 0;
         }
@@ -190,25 +205,36 @@ public class BankScenario implements Scenario {
             });
         }
 
-        /** Combines parts of two commands. */
+        /** Replays a command into another transaction, and a command of that one into this transaction. */
         private void attack(final byte... command) {
             if (!TransactionCommand.isStep(command[0]) || LedgerIntroduction.isIntroduction(command[0])) {
                 return;
             }
             final World world = process.world;
             final TransactionCommand own = TransactionCommand.parse(new UnsafeBuffer(command));
+            final List<TransactionCommand> others = branch.sent.stream()
+                    .filter(other -> !other.id().equals(own.id()))
+                    .toList();
             branch.sent.add(own);
-            final TransactionCommand other = branch.sent.get(world.random().nextInt(branch.sent.size()));
+            if (!others.isEmpty()) {
+                replay(own, others.getLast());
+                replay(others.get(world.random().nextInt(others.size())), own);
+            }
+        }
+
+        /** Sends a command with the id and the plan of another one. Skips {@code ABORT}, because any client may abort any transaction. */
+        private void replay(final TransactionCommand replayed, final TransactionCommand target) {
+            final World world = process.world;
             final byte[] mixed = new TransactionCommand(
-                            other.step(),
-                            own.id(),
-                            world.random().nextBoolean() ? own.commands() : other.commands(),
-                            other.receipts(),
-                            own.plan())
+                            replayed.step(),
+                            target.id(),
+                            world.random().nextBoolean() ? target.commands() : replayed.commands(),
+                            replayed.receipts(),
+                            target.plan())
                     .toBytes();
             world.after(world.random().nextLong(LONGEST_ATTACK_MS), () -> {
                 final LedgerNode node = branch.node(world);
-                if (node != null && other.step() != TransactionStep.ABORT) {
+                if (node != null && replayed.step() != TransactionStep.ABORT) {
                     node.submit(new UnsafeBuffer(mixed), 0, mixed.length, false, outcome -> {});
                 }
             });
@@ -265,7 +291,7 @@ public class BankScenario implements Scenario {
             for (int i = world.random().nextInt(HAND_OVER_COUNT); i > 0; i--) {
                 world.after(world.random().nextLong(FAULTY_MS), () -> replaceMembers(world, branch));
             }
-            world.after(world.random().nextLong(2 * FAULTY_MS), () -> stop(world, branch));
+            world.after(world.random().nextLong(2 * FAULTY_MS), () -> stop(world, branch.nodes));
             if (world.random().nextInt(COSTLY_INTERVAL) > 0) {
                 branch.ledger.restartOnlyAfterCrashes();
             }
@@ -299,10 +325,22 @@ public class BankScenario implements Scenario {
         return world.nanoTime() < TimeUnit.MILLISECONDS.toNanos(FAULTY_MS);
     }
 
-    /** Stops all nodes of a ledger. */
-    private static void stop(final World world, final Branch branch) {
+    /** Stops one node or all of them, or replaces the members, while a ledger works on a step of a transaction. */
+    private static void interrupt(final World world, final Branch branch) {
+        if (!isFaulty(world)) {
+            return;
+        }
+        switch (world.random().nextInt(3)) {
+            case 0 -> stop(world, List.of(branch.nodes.get(world.random().nextInt(branch.nodes.size()))));
+            case 1 -> stop(world, branch.nodes);
+            default -> replaceMembers(world, branch);
+        }
+    }
+
+    /** Stops nodes for some time. */
+    private static void stop(final World world, final List<Digest> nodes) {
         if (isFaulty(world)) {
-            for (final Digest node : branch.nodes) {
+            for (final Digest node : nodes) {
                 world.crash(node);
                 world.after(world.random().nextLong(LONGEST_OUTAGE_MS), () -> world.start(node));
             }
@@ -333,8 +371,11 @@ public class BankScenario implements Scenario {
 
     /** Returns a client for all ledgers. */
     private TransactionClient client(final Host host, final Process process) {
+        final RandomGenerator random = process.world.random();
+        final long timeoutMs =
+                random.nextInt(TIMEOUT_INTERVAL) == 0 ? random.nextLong(1_000, LONGEST_LIFE_MS) : Long.MAX_VALUE;
         final TransactionClient client =
-                new TransactionClient(host, process.world.random().nextLong(1_000, LONGEST_LIFE_MS));
+                new TransactionClient(host, random.nextLong(1_000, LONGEST_LIFE_MS), timeoutMs);
         branches.forEach(branch -> client.add(new Line(process, branch), branch::history));
         return client;
     }
@@ -388,8 +429,10 @@ public class BankScenario implements Scenario {
             }
         });
         final Consumer<TransactionOutcome> then = outcome -> {
-            unfinished.remove(transfer);
-            transfer.end(concluded(outcome), world.nanoTime());
+            if (!process.isRunning()) {
+                return;
+            }
+            end(world, transfer, outcome);
             if (transfer.outcome == TransactionOutcome.Kind.CHANGED && isFaulty(world)) {
                 transfer(world);
             }
@@ -406,10 +449,17 @@ public class BankScenario implements Scenario {
         final Host host = host(world);
         if (host != null) {
             unfinished.put(transfer, new Process(world, host.self(), Integer.MAX_VALUE));
-            DistributedTransaction.ask(clients.get(host.self()), id, outcome -> {
-                unfinished.remove(transfer);
-                transfer.end(concluded(outcome), world.nanoTime());
-            });
+            DistributedTransaction.ask(clients.get(host.self()), id, outcome -> end(world, transfer, outcome));
+        }
+    }
+
+    /** Records an outcome, or asks again if the home has not answered in time. */
+    private void end(final World world, final Transfer transfer, final TransactionOutcome outcome) {
+        unfinished.remove(transfer);
+        if (concluded(outcome) == TransactionOutcome.Kind.UNKNOWN && outcome.receipt() == null) {
+            ask(world, outcome.id(), transfer);
+        } else {
+            transfer.end(concluded(outcome), world.nanoTime());
         }
     }
 
@@ -485,10 +535,7 @@ public class BankScenario implements Scenario {
             transaction.expect(branches.get(account.ledger()).id, new byte[] {account.key()}, values.get(account));
         }
         unfinished.put(transfer, new Process(world, host.self(), Integer.MAX_VALUE));
-        transaction.run(outcome -> {
-            unfinished.remove(transfer);
-            transfer.end(concluded(outcome), world.nanoTime());
-        });
+        transaction.run(outcome -> end(world, transfer, outcome));
     }
 
     @Override

@@ -187,7 +187,8 @@ final class BankTransfers {
             final int count = writeCounts.getOrDefault(transfer, 0);
             final boolean isCommitted = transfer.outcome == TransactionOutcome.Kind.COMMITTED;
             final boolean isRefused = transfer.outcome == TransactionOutcome.Kind.CHANGED
-                    || transfer.outcome == TransactionOutcome.Kind.BUSY;
+                    || transfer.outcome == TransactionOutcome.Kind.BUSY
+                    || transfer.outcome == TransactionOutcome.Kind.UNAVAILABLE;
             if (count != 0 && count != transfer.writes.size()) {
                 return "transfer " + transfer.number + " has changed only some of its accounts, or one of them twice";
             }

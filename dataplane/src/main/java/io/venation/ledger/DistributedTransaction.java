@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * Changes entries in several ledgers, or none of them. {@link TransactionMap} describes the protocol.
  *
  * <p>If another transaction has locked a key, the transaction tries again after a random pause. If its client stops, the ledgers end it
- * with {@link OldLocks}.
+ * with {@link OldLocks}. If a ledger does not answer, the caller gets an outcome after 20 s.
  *
  * <p>One thread, which can be any. The outcome arrives on that of the client.
  */
@@ -48,11 +48,34 @@ public final class DistributedTransaction {
         }
     }
 
+    /** Passes the first outcome to the caller, and ignores later ones. */
+    private static final class Caller {
+        private final Consumer<TransactionOutcome> then;
+        private boolean hasOutcome;
+
+        Caller(final Consumer<TransactionOutcome> then) {
+            this.then = then;
+        }
+
+        void accept(final TransactionOutcome outcome) {
+            if (!hasOutcome) {
+                hasOutcome = true;
+                then.accept(outcome);
+            }
+        }
+    }
+
     private final TransactionClient client;
     private final SequencedMap<Digest, NavigableMap<byte[], Access>> accesses = new LinkedHashMap<>();
     private Consumer<byte[]> onAttempt = id -> {};
     /** Includes the attempts of the transactions that this one {@linkplain #retry repeats}. */
     private int attemptCount;
+
+    /** The attempt without a decision, or null. */
+    private TransactionAttempt current;
+
+    /** Id of the last attempt, or null. */
+    private byte[] lastId;
 
     /**
      * Creates a transaction without changes.
@@ -107,8 +130,8 @@ public final class DistributedTransaction {
      * Reports the id of each attempt, for {@link #ask}. An attempt begins only if the one before has changed nothing.
      *
      * @param handler receives 72 bytes on the thread of the client. The attempt begins when it returns, so the handler can store the id
-     *                first. All other transactions of the client wait meanwhile. If it throws an exception, the transaction ends without a
-     *                change and without an outcome.
+     *                first. All other transactions of the client wait meanwhile. If it throws an exception, the transaction changes
+     *                nothing, and ends as {@code UNAVAILABLE}.
      * @return this object.
      */
     public DistributedTransaction onAttempt(final Consumer<byte[]> handler) {
@@ -118,20 +141,28 @@ public final class DistributedTransaction {
 
     /**
      * Asks for the outcome of an attempt. If it is not decided yet, this aborts it, and the outcome is {@code BUSY}. A minute after the start
-     * of the attempt, the outcome can be {@code UNKNOWN}.
+     * of the attempt, the outcome can be {@code UNKNOWN}. If the ledger does not answer for 20 s, it is {@code UNKNOWN} without a receipt.
      *
-     * <p>This is the outcome of the transaction only if its process has ended. A process that is only slow or cut off makes another attempt.
+     * <p>This is the outcome of the transaction only if {@link #run} has given an outcome, or its process has ended. Otherwise the
+     * process can make another attempt.
      *
      * @param client has the ledgers of the transaction. It can be in another process.
-     * @param id     of the last attempt, from {@link #onAttempt}.
+     * @param id     of the last attempt, from {@link #onAttempt} or {@link TransactionOutcome#id}.
      * @param then   receives the outcome, once.
      * @throws IllegalArgumentException if the id is malformed, or the client lacks its ledger.
      */
     public static void ask(final TransactionClient client, final byte[] id, final Consumer<TransactionOutcome> then) {
         final Participant home = Participant.parse(id);
         require(client, home.ledger());
-        client.execute(() -> client.decide(
-                home, (status, receipt) -> then.accept(new TransactionOutcome(kind(status), receipt, 0))));
+        final Caller caller = new Caller(then);
+        client.call(
+                List.of(home.ledger()),
+                () -> caller.hasOutcome,
+                () -> client.decide(
+                        home,
+                        (status, receipt) ->
+                                caller.accept(new TransactionOutcome(kind(status), receipt, home.toBytes(), 0))),
+                () -> caller.accept(new TransactionOutcome(TransactionOutcome.Kind.UNKNOWN, null, home.toBytes(), 0)));
     }
 
     private static void require(final TransactionClient client, final Digest ledger) {
@@ -177,14 +208,26 @@ public final class DistributedTransaction {
         TransactionAttempt.checkLength(commands);
         final Digest home = client.home(commands.sequencedKeySet());
         commands.putFirst(home, commands.get(home));
-        client.execute(() -> client.meet(commands.sequencedKeySet(), () -> attempt(commands, attemptLimit, then)));
+        final Caller caller = new Caller(then);
+        client.call(
+                commands.keySet(),
+                () -> caller.hasOutcome,
+                () -> client.meet(commands.sequencedKeySet(), () -> attempt(commands, attemptLimit, caller)),
+                () -> onTimeout(caller));
+    }
+
+    private void onTimeout(final Caller caller) {
+        final boolean canCommit = current != null && current.abandon();
+        final TransactionOutcome.Kind kind =
+                canCommit ? TransactionOutcome.Kind.UNKNOWN : TransactionOutcome.Kind.UNAVAILABLE;
+        caller.accept(new TransactionOutcome(kind, null, lastId, attemptCount));
     }
 
     /**
      * Begins another transaction after a random pause, which grows with the number of attempts so far. Without the pause, a transaction
      * can lose to the others many times.
      *
-     * <p>Call this method only after the outcome {@code CHANGED} or {@code BUSY}. After {@code UNKNOWN}, the changes could happen twice.
+     * <p>Call this method only after the outcome {@code CHANGED}, {@code BUSY} or {@code UNAVAILABLE}. After {@code UNKNOWN}, the changes could happen twice.
      *
      * @param next receives a transaction without changes, on the thread of the client. Read the values only then, so that they are current.
      *             If the read waits, pass the transaction to another thread.
@@ -201,20 +244,23 @@ public final class DistributedTransaction {
         client.after(client.random().nextLong(1, (long) limitMs), action);
     }
 
-    private void attempt(
-            final SequencedMap<Digest, List<byte[]>> commands,
-            final int leftCount,
-            final Consumer<TransactionOutcome> then) {
+    private void attempt(final SequencedMap<Digest, List<byte[]>> commands, final int leftCount, final Caller caller) {
+        if (caller.hasOutcome) {
+            return;
+        }
         attemptCount++;
         final TransactionAttempt attempt = new TransactionAttempt(client, commands, (status, receipt) -> {
+            current = null;
             final TransactionOutcome.Kind kind = kind(status);
             if (kind == TransactionOutcome.Kind.BUSY && leftCount > 1) {
-                afterPause(() -> attempt(commands, leftCount - 1, then));
+                afterPause(() -> attempt(commands, leftCount - 1, caller));
             } else {
-                then.accept(new TransactionOutcome(kind, receipt, attemptCount));
+                caller.accept(new TransactionOutcome(kind, receipt, lastId, attemptCount));
             }
         });
         onAttempt.accept(attempt.home().toBytes());
+        current = attempt;
+        lastId = attempt.home().toBytes();
         attempt.prepare();
     }
 }

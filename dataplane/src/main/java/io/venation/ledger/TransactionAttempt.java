@@ -34,6 +34,8 @@ final class TransactionAttempt {
     /** Before, nobody can commit the transaction, because only this client has the receipts. */
     private boolean isCommitSent;
 
+    private boolean isAbandoned;
+
     /**
      * Creates an attempt that sends nothing before {@link #prepare}.
      *
@@ -112,8 +114,14 @@ final class TransactionAttempt {
         }
     }
 
+    /** Sends no {@code COMMIT} from now on. Returns whether the attempt can still be committed, because it has sent one before. */
+    boolean abandon() {
+        isAbandoned = true;
+        return isCommitSent;
+    }
+
     private void onPrepared() {
-        if (prepared.stream().allMatch(status -> status == TransactionStatus.PREPARED)) {
+        if (!isAbandoned && prepared.stream().allMatch(status -> status == TransactionStatus.PREPARED)) {
             commit();
             return;
         }

@@ -6,11 +6,13 @@ import io.venation.ledger.TransactionTable.Participant;
 import io.venation.node.Host;
 import io.venation.receipt.Digest;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.SequencedCollection;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -24,6 +26,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class TransactionClient {
     /** Time between the start of a transaction and its deadlines. */
     private static final long LIFE_MS = 60_000;
+    /** Longest time until a caller gets an outcome. The rest of {@link #LIFE_MS} remains to ask again. */
+    private static final long TIMEOUT_MS = 20_000;
+
+    /** A call checks its timeout at this interval. A single long timer would keep the memory of each call that has ended. */
+    private static final long CHECK_MS = 1_000;
+
     /** Pause before a command is sent again. */
     private static final long PAUSE_MS = 10;
 
@@ -84,6 +92,9 @@ public final class TransactionClient {
 
         private volatile boolean isRemoved;
 
+        /** Commands that the ledger could not accept yet. */
+        private int blockedCount;
+
         /** Actions that each submit a postponed {@code RESOLVE}, see {@link #resolveSoon}. */
         private final Queue<Runnable> pendingResolves = new ArrayDeque<>();
 
@@ -102,6 +113,7 @@ public final class TransactionClient {
 
     private final Environment environment;
     private final long lifeMs;
+    private final long timeoutMs;
     /** Each change replaces the map. */
     private volatile Map<Digest, Access> ledgers = Map.of();
 
@@ -111,7 +123,7 @@ public final class TransactionClient {
      * @param host provides the time, the randomness and the timers. All calls and all outcomes of the ledgers must be on its thread.
      */
     public TransactionClient(final Host host) {
-        this(host, LIFE_MS);
+        this(host, LIFE_MS, TIMEOUT_MS);
     }
 
     /**
@@ -122,12 +134,14 @@ public final class TransactionClient {
     public TransactionClient(final Environment environment) {
         this.environment = environment;
         lifeMs = LIFE_MS;
+        timeoutMs = TIMEOUT_MS;
     }
 
-    /** Creates a client whose transactions have other deadlines. */
-    TransactionClient(final Host host, final long lifeMs) {
+    /** Creates a client whose transactions have other deadlines and another timeout. */
+    TransactionClient(final Host host, final long lifeMs, final long timeoutMs) {
         environment = new OfHost(host);
         this.lifeMs = lifeMs;
+        this.timeoutMs = timeoutMs;
     }
 
     /**
@@ -170,7 +184,7 @@ public final class TransactionClient {
     }
 
     /**
-     * Refuses new transactions with a ledger that no longer exists. Those that have begun get no outcome.
+     * Refuses new transactions with a ledger that no longer exists. Those that have begun end with their timeout.
      *
      * @param ledger from {@link #add}.
      */
@@ -189,6 +203,48 @@ public final class TransactionClient {
 
     void after(final long delayMs, final Runnable action) {
         environment.after(delayMs, action);
+    }
+
+    /**
+     * Begins a call, and limits its time. Its commands stay queued after a timeout. So a call does not begin while one of its ledgers accepts
+     * no more commands; otherwise they would pile up during a long cut.
+     *
+     * @param used      ledgers of the call.
+     * @param hasEnded  returns whether the caller has an outcome.
+     * @param begin     submits the first commands.
+     * @param onTimeout gives the caller an outcome.
+     */
+    void call(
+            final Collection<Digest> used,
+            final BooleanSupplier hasEnded,
+            final Runnable begin,
+            final Runnable onTimeout) {
+        execute(() -> {
+            check(timeoutMs, hasEnded, onTimeout);
+            begin(used, hasEnded, begin);
+        });
+    }
+
+    private void check(final long leftMs, final BooleanSupplier hasEnded, final Runnable onTimeout) {
+        if (hasEnded.getAsBoolean()) {
+            return;
+        }
+        if (leftMs > 0) {
+            after(CHECK_MS, () -> check(leftMs - CHECK_MS, hasEnded, onTimeout));
+        } else {
+            onTimeout.run();
+        }
+    }
+
+    private void begin(final Collection<Digest> used, final BooleanSupplier hasEnded, final Runnable begin) {
+        if (hasEnded.getAsBoolean()) {
+            return;
+        }
+        if (used.stream().anyMatch(ledger -> ledgers.get(ledger).blockedCount > 0)) {
+            after(PAUSE_MS, () -> begin(used, hasEnded, begin));
+        } else {
+            begin.run();
+        }
     }
 
     /** Returns a deadline for a new transaction, by the time of a ledger. */
@@ -227,7 +283,11 @@ public final class TransactionClient {
                     }
                 }));
         if (position == Ledger.BACK_PRESSURED) {
-            after(PAUSE_MS, () -> submit(ledger, command, then));
+            access.blockedCount++;
+            after(PAUSE_MS, () -> {
+                access.blockedCount--;
+                submit(ledger, command, then);
+            });
         }
     }
 

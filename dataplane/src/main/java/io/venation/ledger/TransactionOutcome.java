@@ -5,10 +5,12 @@ package io.venation.ledger;
  *
  * @param kind    what has happened.
  * @param receipt of the decision, or of the refusal by one ledger. It proves the outcome to anyone, except if the kind is {@link Kind#UNKNOWN}.
+ *                Null if a ledger has not answered in time.
+ * @param id      of the last attempt, for {@link DistributedTransaction#ask}; null if no attempt has begun.
  * @param attemptCount 1, or more if other transactions had locked the keys, or after {@link DistributedTransaction#retry};
- *                     0 from {@link DistributedTransaction#ask}.
+ *                     0 from {@link DistributedTransaction#ask}, or if no attempt has begun.
  */
-public record TransactionOutcome(Kind kind, CommitReceipt receipt, int attemptCount) {
+public record TransactionOutcome(Kind kind, CommitReceipt receipt, byte[] id, int attemptCount) {
     /** Kinds of outcomes. */
     public enum Kind {
         /** All changes have happened. */
@@ -17,7 +19,12 @@ public record TransactionOutcome(Kind kind, CommitReceipt receipt, int attemptCo
         CHANGED,
         /** Nothing has changed, because other transactions used the same keys in all attempts, or because the attempt was aborted. */
         BUSY,
-        /** All changes have happened, or none of them. The ledgers no longer know it. Read the values. */
+        /** Nothing has changed, because a ledger has not answered for 20 s. For example, it has no majority. */
+        UNAVAILABLE,
+        /**
+         * All changes happen, or none of them. Without a receipt, the ledger that decides has not answered in time: {@linkplain
+         * DistributedTransaction#ask ask} again with the id. With a receipt, that ledger has deleted its record: read the values.
+         */
         UNKNOWN
     }
 }

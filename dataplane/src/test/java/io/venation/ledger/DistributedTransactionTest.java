@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -24,6 +25,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.MutableBoolean;
 import org.agrona.collections.MutableInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,9 +101,9 @@ final class DistributedTransactionTest {
         }
     }
 
-    /** Returns a client for both ledgers. It stops after a number of commands. */
+    /** Returns a client for both ledgers. It stops after a number of commands. Like a stopped process, it reports no timeout. */
     private TransactionClient client(final int commandCount) {
-        final TransactionClient client = new TransactionClient(hosts.get(first));
+        final TransactionClient client = new TransactionClient(hosts.get(first), 60_000, Long.MAX_VALUE);
         final MutableInteger left = new MutableInteger(commandCount);
         for (final Digest node : List.of(first, second)) {
             final LedgerNode ledger = world.protocol(node, LedgerNode.class);
@@ -268,6 +271,129 @@ final class DistributedTransactionTest {
                     increment(again);
                 });
             });
+        }
+    }
+
+    /** Returns a client that queues the commands for one ledger during a cut. */
+    private TransactionClient client(final Digest cutOff, final List<Runnable> queued, final MutableBoolean isCut) {
+        final TransactionClient client = new TransactionClient(hosts.get(first));
+        for (final Digest node : List.of(first, second)) {
+            final LedgerNode ledger = world.protocol(node, LedgerNode.class);
+            client.add(
+                    (command, offset, length, withReceipt, then) -> {
+                        if (!node.equals(cutOff) || !isCut.get()) {
+                            return ledger.submit(command, offset, length, withReceipt, then);
+                        }
+                        queued.add(() -> ledger.submit(command, offset, length, withReceipt, then));
+                        return 0;
+                    },
+                    ledger::history);
+        }
+        return client;
+    }
+
+    private Digest id(final Digest node) {
+        return world.protocol(node, LedgerNode.class).history().network();
+    }
+
+    private DistributedTransaction putInBoth(final TransactionClient client, final int value) {
+        final byte[] bytes = {(byte) value};
+        return new DistributedTransaction(client)
+                .put(id(first), Counter.KEY, bytes)
+                .put(id(second), Counter.KEY, bytes);
+    }
+
+    private CertifiedMap map(final Digest node, final ModelLedger ledger) {
+        return new CertifiedMap(world.protocol(node, LedgerNode.class).state(), ledger::frame);
+    }
+
+    /** The commands of the cut arrive after the outcome, but before the deadline. */
+    @ParameterizedTest
+    @CsvSource({"false, UNAVAILABLE, BUSY, 1", "true, UNKNOWN, COMMITTED, 2"})
+    void shouldGiveAnOutcomeIfALedgerDoesNotAnswer(
+            final boolean isHomeCut,
+            final TransactionOutcome.Kind during,
+            final TransactionOutcome.Kind after,
+            final byte value) {
+        try (ModelLedger one = start(first, second);
+                ModelLedger other = start(second, first)) {
+            world.run(1_000);
+            final List<Runnable> queued = new ArrayList<>();
+            final MutableBoolean isCut = new MutableBoolean();
+            final TransactionClient client = client(isHomeCut ? first : second, queued, isCut);
+            putInBoth(client, 1).run(outcome -> {});
+            world.run(5_000);
+            final List<TransactionOutcome> outcomes = new ArrayList<>();
+
+            isCut.set(true);
+            putInBoth(client, 2).run(outcomes::add);
+            world.run(21_000);
+            assertEquals(during, outcomes.getFirst().kind());
+            assertNull(outcomes.getFirst().receipt());
+
+            isCut.set(false);
+            queued.forEach(Runnable::run);
+            world.run(5_000);
+            DistributedTransaction.ask(client, outcomes.getFirst().id(), outcomes::add);
+            world.run(5_000);
+            assertEquals(
+                    List.of(during, after),
+                    outcomes.stream().map(TransactionOutcome::kind).toList());
+            assertArrayEquals(new byte[] {value}, map(first, one).get(Counter.KEY));
+            assertArrayEquals(new byte[] {value}, map(second, other).get(Counter.KEY));
+            assertEquals(Map.of(), TransactionTable.prepared(map(second, other)));
+        }
+    }
+
+    @Test
+    void shouldNotQueueMoreCommandsForALedgerThatAcceptsNone() {
+        try (ModelLedger _ = start(first, second)) {
+            world.run(1_000);
+            final Set<DirectBuffer> commands = new HashSet<>();
+            final TransactionClient client = new TransactionClient(hosts.get(first));
+            final Digest paris = client.add(
+                    (command, offset, length, withReceipt, then) -> {
+                        commands.add(command);
+                        return Ledger.BACK_PRESSURED;
+                    },
+                    world.protocol(first, LedgerNode.class)::history);
+            final List<TransactionOutcome> outcomes = new ArrayList<>();
+
+            new DistributedTransaction(client).put(paris, Counter.KEY, null).run(outcomes::add);
+            DistributedTransaction.ask(
+                    client,
+                    new TransactionTable.Participant(paris, new TransactionId(0, paris)).toBytes(),
+                    outcomes::add);
+            world.run(30_000);
+
+            assertEquals(
+                    Set.of(TransactionOutcome.Kind.UNAVAILABLE, TransactionOutcome.Kind.UNKNOWN),
+                    Set.copyOf(outcomes.stream().map(TransactionOutcome::kind).toList()));
+            assertEquals(1, commands.size(), "only the first call has submitted a command");
+        }
+    }
+
+    /** Together, an old map and a new one would show half of the second transaction. */
+    @Test
+    void shouldFindAMapThatIsTooOldForAnotherOne() {
+        try (ModelLedger one = start(first, second);
+                ModelLedger other = start(second, first)) {
+            world.run(1_000);
+            final TransactionClient client = client(Integer.MAX_VALUE);
+            putInBoth(client, 1).run(outcome -> {});
+            world.run(5_000);
+            final CertifiedMap oldHome = map(first, one);
+            final CertifiedMap oldOther = map(second, other);
+
+            putInBoth(client, 2).run(outcome -> {});
+            world.run(5_000);
+
+            assertEquals(
+                    List.of(id(first)),
+                    new ConsistentRead(Map.of(id(first), oldHome, id(second), map(second, other))).outdated());
+            assertEquals(
+                    List.of(id(second)),
+                    new ConsistentRead(Map.of(id(first), map(first, one), id(second), oldOther)).outdated());
         }
     }
 

@@ -54,7 +54,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         OVERWRITES_A_DECISION(
-                3,
+                6,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -100,7 +100,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         FORGETS_A_DECISION_TOO_EARLY(
-                19,
+                2,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -108,12 +108,18 @@ final class PlantedTransactionBugsTest {
                                 return List.of();
                             }
                         })),
-        SHOWS_FORGOTTEN_AS_AN_ABORT(38, () -> new BankScenario() {
+        SHOWS_FORGOTTEN_AS_AN_ABORT(15, () -> new BankScenario() {
             @Override
             TransactionOutcome.Kind concluded(final TransactionOutcome outcome) {
-                return outcome.kind() == TransactionOutcome.Kind.UNKNOWN
+                return outcome.kind() == TransactionOutcome.Kind.UNKNOWN && outcome.receipt() != null
                         ? TransactionOutcome.Kind.BUSY
                         : outcome.kind();
+            }
+        }),
+        SHOWS_EACH_TIMEOUT_AS_A_REFUSAL(8, () -> new BankScenario() {
+            @Override
+            TransactionOutcome.Kind concluded(final TransactionOutcome outcome) {
+                return outcome.receipt() == null ? TransactionOutcome.Kind.UNAVAILABLE : outcome.kind();
             }
         }),
         ACCEPTS_THE_RECEIPT_OF_ANOTHER_TRANSACTION(

@@ -17,7 +17,8 @@ import picocli.CommandLine.Spec;
         description = "Put a value into the ledger. Print its height, which orders all changes.",
         footer = {
             "",
-            "If the current value does not meet the condition, nothing changes, and the exit code is 1.",
+            "If the current value does not meet the condition, nothing changes, and the exit code is 1. The same happens with a condition"
+                    + " if the ledger has no majority.",
             "",
             "With --provisional, the change needs no majority of the members, for example while a line is cut. The ledger merges it later. If"
                     + " the key has got another value by then, the provisional one is among the conflicts: venation ledger conflicts",
@@ -73,6 +74,9 @@ final class LedgerPutCommand implements Callable<Integer> {
             command = OrderedMap.putIfAbsent(keyBytes, valueBytes);
         } else {
             command = OrderedMap.putIfValue(keyBytes, valueBytes, LedgerText.value(spec, "--if", condition.expected));
+        }
+        if (condition != null) {
+            LedgerText.requireMajority(node);
         }
         if (!LedgerText.submit(spec, node, json, command)) {
             throw new CommandFailure(key + ": "

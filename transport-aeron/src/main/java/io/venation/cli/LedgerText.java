@@ -129,6 +129,17 @@ final class LedgerText {
         return "provisional, known to " + knownCount + " of " + nodeCount + " nodes";
     }
 
+    /** Fails if the ledger has no majority. A command that was submitted then would wait, and could take effect much later. */
+    static void requireMajority(final RunningNodeOption node) throws IOException {
+        try (NodeClient client = node.connect()) {
+            try {
+                client.state(true);
+            } catch (final IOException e) {
+                throw new CommandFailure("nothing has changed: " + e.getMessage(), e);
+            }
+        }
+    }
+
     /** Submits a command for the map. Repeats it while a transaction has locked its key. */
     static Submission submit(final NodeClient client, final byte... command) throws IOException {
         final long startNs = System.nanoTime();

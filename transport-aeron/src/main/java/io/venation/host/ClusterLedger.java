@@ -593,7 +593,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
      * @throws IOException if the ledger does not answer.
      */
     StateProof latest() throws IOException {
-        return proof(Requests.await(submit(new UnsafeBuffer(new byte[0]), true), arguments)
+        return proof(Requests.awaitRead(submit(new UnsafeBuffer(new byte[0]), true), arguments)
                 .receipt());
     }
 

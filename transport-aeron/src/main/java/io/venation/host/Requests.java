@@ -490,12 +490,23 @@ final class Requests {
 
     /** Does the same for any ledger, whose {@link ClusterLedger#arguments} the message then contains. */
     static <T> T await(final CompletableFuture<T> result, final String arguments) throws IOException {
+        return await(result, arguments, "A command can still take effect later. ");
+    }
+
+    /** Does the same for a request that changes nothing. */
+    static <T> T awaitRead(final CompletableFuture<T> result, final String arguments) throws IOException {
+        return await(result, arguments, "");
+    }
+
+    private static <T> T await(final CompletableFuture<T> result, final String arguments, final String warning)
+            throws IOException {
         try {
             return result.get(LEDGER_MS, TimeUnit.MILLISECONDS);
         } catch (final TimeoutException e) {
             throw new IOException(
-                    "the ledger does not answer, because too few of its members run, or they cannot reach each other. A command can"
-                            + " still take effect later. If members are lost for good: venation ledger recover"
+                    "the ledger does not answer, because too few of its members run, or they cannot reach each other. "
+                            + warning
+                            + "If members are lost for good: venation ledger recover"
                             + arguments,
                     e);
         } catch (final ExecutionException e) {

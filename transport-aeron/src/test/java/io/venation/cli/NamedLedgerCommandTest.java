@@ -25,8 +25,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
@@ -140,11 +142,17 @@ final class NamedLedgerCommandTest {
                 "provisional, known to 1 of 2 nodes\n", output("a", "put size small --provisional --ledger paris"));
         assertEquals("small  provisional\n", output("a", "get size --ledger paris"));
         assertEquals("size  small  provisional\n", output("a", "scan s --ledger paris"));
+        final CompletableFuture<TransactionOutcome> outcome = new CompletableFuture<>();
+        new DistributedTransaction(a.transactions().client())
+                .put(a.transactions().ledger("paris"), "shape".getBytes(UTF_8), ACCOUNT)
+                .run(outcome::complete);
+        assertFails("nothing has changed: ", ledger("a", "put sound loud --if-absent --ledger paris"));
+        assertEquals(TransactionOutcome.Kind.UNAVAILABLE, outcome.get().kind());
         launch("b", b.address());
         while (!ledger("a", "scan s --ledger paris").out().equals("size  small\n")) {
             Thread.sleep(20);
         }
-        assertEquals("small\n", output("b", "get size --latest --ledger paris"));
+        assertEquals("size  small\n", output("b", "scan s --latest --ledger paris"));
     }
 
     /**
@@ -239,6 +247,42 @@ final class NamedLedgerCommandTest {
         output("a", "put account/7 free --if locked --ledger tokyo"); // waits until the node ends the lock
         assertEquals("locked\n", output("a", "get account/7 --latest --ledger paris"));
         shouldAlsoReadLaterLedgers(node);
+    }
+
+    /** Paris decides, so tokyo must accept the receipts of its members before and after they begin to distrust each other. */
+    @Test
+    void shouldContinueIfALedgerMovesToConsensus() throws Exception {
+        final VenationNode a = launch("a");
+        final StringBuilder all = new StringBuilder(a.address());
+        for (final String name : List.of("b", "c", "d")) {
+            all.append(' ').append(launch(name).address());
+            output(name, "put colour green"); // so the nodes know each other
+        }
+        output("a", "create paris " + a.address());
+        output("a", "create tokyo " + a.address());
+        putInBoth(a, "before");
+
+        output("a", "members --trust nobody --ledger paris " + all);
+        putInBoth(a, "after");
+
+        assertEquals("after\n", output("a", "get account/7 --latest --ledger tokyo"));
+        final Path proof = folder.resolve("paris.proof");
+        assertEquals("after\n", output("b", "get account/7 --latest --ledger paris --proof " + proof));
+        final String text = CommandRun.of("inspect", proof.toString()).out();
+        assertTrue(text.startsWith("ledger paris of network " + a.network()), text);
+        assertFails("trust", ledger("a", "put size small --provisional --ledger paris"));
+    }
+
+    /** Tries again if the ledgers are slow. A repetition does no harm. */
+    private static void putInBoth(final VenationNode node, final String value) throws Exception {
+        final Transactions transactions = node.transactions();
+        final BlockingQueue<TransactionOutcome> outcomes = new LinkedBlockingQueue<>();
+        do {
+            new DistributedTransaction(transactions.client())
+                    .put(transactions.ledger("paris"), ACCOUNT, value.getBytes(UTF_8))
+                    .put(transactions.ledger("tokyo"), ACCOUNT, value.getBytes(UTF_8))
+                    .run(outcomes::add);
+        } while (outcomes.take().kind() != TransactionOutcome.Kind.COMMITTED);
     }
 
     /** Money can move from paris through lima to tokyo. Only the state of lima shows that the second step depends on the first one. */
