@@ -158,7 +158,10 @@ final class BankLoad {
                 balances.incrementAndGet(ACCOUNT_COUNT + to);
                 attempts.recordValue(attemptCount);
                 onEnd.run();
-            } else if (outcome.kind() == TransactionOutcome.Kind.UNKNOWN && outcome.receipt() == null) {
+            } else if (outcome.kind() == TransactionOutcome.Kind.UNKNOWN && outcome.receipt() != null) {
+                throw new IllegalStateException(
+                        "the ledgers have stalled for so long that the outcome of a transfer is lost");
+            } else if (outcome.kind() == TransactionOutcome.Kind.UNKNOWN) {
                 DistributedTransaction.ask(
                         transactions.client(), outcome.id(), next -> end(transaction, next, attemptCount));
             } else {

@@ -49,11 +49,13 @@ public class BankScenario implements Scenario {
     private static final int LOSS_INTERVAL = 10;
     /** One of so many ledgers restarts its members often, and one of so many runs has late copies. Both take long to simulate. */
     private static final int COSTLY_INTERVAL = 16;
-    /** Most clients wait for their outcomes. Otherwise a ledger that never answers would go unnoticed. */
+    /** One of so many clients has a timeout. The others wait without a limit, so the scenario detects a ledger that never answers. */
     private static final int TIMEOUT_INTERVAL = 4;
 
-    /** A fault follows one of the first so many commands for a ledger. */
+    /** Each ledger has a fault directly after one of its first so many commands. */
     private static final int FAULTY_STEPS = 80;
+
+    private static final long LONGEST_FAULT_DELAY_MS = 200;
 
     /** In some runs, a copy of each command arrives at this time. */
     private static final long LATE_MS = 150_000;
@@ -68,7 +70,7 @@ public class BankScenario implements Scenario {
         /** Commands that clients have sent. */
         private final List<TransactionCommand> sent = new ArrayList<>();
 
-        /** Commands until the one that a fault follows. */
+        /** Number of commands that this ledger receives before its fault. */
         private int stepsBeforeFault;
 
         Branch(final World world, final int index) {
@@ -184,7 +186,8 @@ public class BankScenario implements Scenario {
                 attack(bytes);
                 if (branch.stepsBeforeFault-- == 0) {
                     process.world.after(
-                            process.world.random().nextLong(READ_MS), () -> interrupt(process.world, branch));
+                            process.world.random().nextLong(LONGEST_FAULT_DELAY_MS),
+                            () -> interrupt(process.world, branch));
                 }
             }
             return 0;
@@ -447,7 +450,9 @@ public class BankScenario implements Scenario {
     /** Lets another client ask for the outcome of a transfer. */
     private void ask(final World world, final byte[] id, final Transfer transfer) {
         final Host host = host(world);
-        if (host != null) {
+        if (host == null) {
+            world.after(READ_MS, () -> ask(world, id, transfer));
+        } else {
             unfinished.put(transfer, new Process(world, host.self(), Integer.MAX_VALUE));
             DistributedTransaction.ask(clients.get(host.self()), id, outcome -> end(world, transfer, outcome));
         }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * Changes entries in several ledgers, or none of them. {@link TransactionMap} describes the protocol.
  *
  * <p>If another transaction has locked a key, the transaction tries again after a random pause. If its client stops, the ledgers end it
- * with {@link OldLocks}. If a ledger does not answer, the caller gets an outcome after 20 s.
+ * with {@link OldLocks}. The caller gets an outcome within about 20 s, even if a ledger does not answer.
  *
  * <p>One thread, which can be any. The outcome arrives on that of the client.
  */
@@ -131,7 +131,7 @@ public final class DistributedTransaction {
      *
      * @param handler receives 72 bytes on the thread of the client. The attempt begins when it returns, so the handler can store the id
      *                first. All other transactions of the client wait meanwhile. If it throws an exception, the transaction changes
-     *                nothing, and ends as {@code UNAVAILABLE}.
+     *                nothing, and ends as {@code UNAVAILABLE} after the timeout.
      * @return this object.
      */
     public DistributedTransaction onAttempt(final Consumer<byte[]> handler) {
@@ -155,7 +155,7 @@ public final class DistributedTransaction {
         final Participant home = Participant.parse(id);
         require(client, home.ledger());
         final Caller caller = new Caller(then);
-        client.call(
+        client.runWithTimeout(
                 List.of(home.ledger()),
                 () -> caller.hasOutcome,
                 () -> client.decide(
@@ -209,7 +209,7 @@ public final class DistributedTransaction {
         final Digest home = client.home(commands.sequencedKeySet());
         commands.putFirst(home, commands.get(home));
         final Caller caller = new Caller(then);
-        client.call(
+        client.runWithTimeout(
                 commands.keySet(),
                 () -> caller.hasOutcome,
                 () -> client.meet(commands.sequencedKeySet(), () -> attempt(commands, attemptLimit, caller)),

@@ -138,7 +138,8 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         begin();
         end();
         accuse();
-        final boolean isPostponed = postponesCopy(); // the next line also repeats writes that the ledger has refused
+        // Check this first. The next line sends writes again, even if another node has merged them.
+        final boolean isPostponed = postponesCopy();
         provisionalWrites.repeat();
         if (!isPostponed) {
             follow(); // last, because it fails if the disk is full
@@ -160,7 +161,7 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
      */
     private boolean postponesCopy() {
         return members.get(protocol.history().latest()) == null
-                && provisionalWrites.hasManyUnsent()
+                && provisionalWrites.isSendingMany()
                 && states.canWait();
     }
 

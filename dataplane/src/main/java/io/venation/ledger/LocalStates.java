@@ -152,7 +152,7 @@ final class LocalStates {
         }
     }
 
-    /** Returns whether this node lacks the latest state, and the copy can wait: it had that state less than {@link #POSTPONE_NS} ago. */
+    /** Returns whether a copy is due, and can wait. It can if this node was up to date less than {@link #POSTPONE_NS} ago. */
     boolean canWait() {
         return isFollowing
                 && host.nanoTime() - copiedNs < POSTPONE_NS

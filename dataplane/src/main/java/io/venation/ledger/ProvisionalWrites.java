@@ -357,7 +357,7 @@ public class ProvisionalWrites {
         announce();
         postponed.forEach(this::request);
         postponed.clear();
-        if (hasOwn || isMerging()) { // otherwise the writer probably sends them; if not, repeat() does
+        if (hasOwn || isMerging()) { // otherwise their writer sends them, or repeat() does
             merge();
         }
     }
@@ -412,7 +412,8 @@ public class ProvisionalWrites {
                 confirm();
             }
             case final BranchMessage.Want request -> {
-                if (!isMerging() || !hasManyUnsent()) { // otherwise the writes arrive sooner through the ledger
+                final boolean isMergingMany = isMerging() && isSendingMany();
+                if (!isMergingMany) { // otherwise the writes arrive sooner through the ledger
                     send(from, request.clock());
                 }
             }
@@ -495,7 +496,8 @@ public class ProvisionalWrites {
     }
 
     /** Returns whether this node is sending writes to the ledger, or trying to, and more than {@link #WINDOW} remain. */
-    boolean hasManyUnsent() {
+    boolean isSendingMany() {
+        // While the first write waits, the queue lacks later writes, and can contain merged ones.
         return sentCount > 0
                 && (isMerging()
                         ? unsent.size() > WINDOW

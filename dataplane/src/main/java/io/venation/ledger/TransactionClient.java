@@ -8,6 +8,7 @@ import io.venation.receipt.Digest;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.SequencedCollection;
@@ -29,8 +30,11 @@ public final class TransactionClient {
     /** Longest time until a caller gets an outcome. The rest of {@link #LIFE_MS} remains to ask again. */
     private static final long TIMEOUT_MS = 20_000;
 
-    /** A call checks its timeout at this interval. A single long timer would keep the memory of each call that has ended. */
+    /** Time between two checks of a timeout. A single long timer would keep the memory of each transaction that has ended. */
     private static final long CHECK_MS = 1_000;
+
+    /** Time between two checks whether a ledger has answered again. */
+    private static final long SILENT_PAUSE_MS = 100;
 
     /** Pause before a command is sent again. */
     private static final long PAUSE_MS = 10;
@@ -92,8 +96,11 @@ public final class TransactionClient {
 
         private volatile boolean isRemoved;
 
-        /** Commands that the ledger could not accept yet. */
-        private int blockedCount;
+        /** Commands without an answer. */
+        private int openCount;
+
+        /** Whether there was a timeout, and the ledger has answered none of its open commands since then. */
+        private boolean isSilent;
 
         /** Actions that each submit a postponed {@code RESOLVE}, see {@link #resolveSoon}. */
         private final Queue<Runnable> pendingResolves = new ArrayDeque<>();
@@ -206,44 +213,48 @@ public final class TransactionClient {
     }
 
     /**
-     * Begins a call, and limits its time. Its commands stay queued after a timeout. So a call does not begin while one of its ledgers accepts
-     * no more commands; otherwise they would pile up during a long cut.
+     * Runs work that needs answers of ledgers, with a timeout. Its commands stay queued after the timeout, and can hold locks. To limit
+     * their number, later work for these ledgers begins only when they have answered again.
      *
-     * @param used      ledgers of the call.
-     * @param hasEnded  returns whether the caller has an outcome.
-     * @param begin     submits the first commands.
-     * @param onTimeout gives the caller an outcome.
+     * @param used      ledgers of the work.
+     * @param hasEnded  returns whether the work has ended.
+     * @param work      submits the first commands.
+     * @param onTimeout ends the work.
      */
-    void call(
+    void runWithTimeout(
             final Collection<Digest> used,
             final BooleanSupplier hasEnded,
-            final Runnable begin,
+            final Runnable work,
             final Runnable onTimeout) {
         execute(() -> {
-            check(timeoutMs, hasEnded, onTimeout);
-            begin(used, hasEnded, begin);
+            final List<Access> accesses = used.stream().map(ledgers::get).toList();
+            checkTimeout(timeoutMs, hasEnded, () -> {
+                accesses.forEach(access -> access.isSilent = access.openCount > 0);
+                onTimeout.run();
+            });
+            runUnlessSilent(accesses, hasEnded, work);
         });
     }
 
-    private void check(final long leftMs, final BooleanSupplier hasEnded, final Runnable onTimeout) {
+    private void checkTimeout(final long leftMs, final BooleanSupplier hasEnded, final Runnable onTimeout) {
         if (hasEnded.getAsBoolean()) {
             return;
         }
         if (leftMs > 0) {
-            after(CHECK_MS, () -> check(leftMs - CHECK_MS, hasEnded, onTimeout));
+            after(CHECK_MS, () -> checkTimeout(leftMs - CHECK_MS, hasEnded, onTimeout));
         } else {
             onTimeout.run();
         }
     }
 
-    private void begin(final Collection<Digest> used, final BooleanSupplier hasEnded, final Runnable begin) {
+    private void runUnlessSilent(final List<Access> accesses, final BooleanSupplier hasEnded, final Runnable work) {
         if (hasEnded.getAsBoolean()) {
             return;
         }
-        if (used.stream().anyMatch(ledger -> ledgers.get(ledger).blockedCount > 0)) {
-            after(PAUSE_MS, () -> begin(used, hasEnded, begin));
+        if (accesses.stream().anyMatch(access -> access.isSilent)) {
+            after(SILENT_PAUSE_MS, () -> runUnlessSilent(accesses, hasEnded, work));
         } else {
-            begin.run();
+            work.run();
         }
     }
 
@@ -261,6 +272,18 @@ public final class TransactionClient {
      */
     void submit(final Digest ledger, final byte[] command, final BiConsumer<TransactionResult, CommitReceipt> then) {
         final Access access = ledgers.get(ledger);
+        access.openCount++;
+        send(ledger, command, (result, receipt) -> {
+            access.openCount--;
+            access.isSilent = false;
+            then.accept(result, receipt);
+        });
+    }
+
+    private void send(
+            final Digest ledger, final byte[] command, final BiConsumer<TransactionResult, CommitReceipt> then) {
+        final Access access = ledgers.get(ledger);
+        final long sentMs = environment.clockMs();
         final boolean withReceipt = command[0] != TransactionStep.RESOLVE.value();
         if (withReceipt) { // not for a RESOLVE, which would reverse the order of the queue
             access.submitResolves();
@@ -273,21 +296,21 @@ public final class TransactionClient {
                 outcome -> execute(() -> {
                     final TransactionResult result = TransactionResult.parse(outcome.result());
                     if (outcome.equals(Outcome.UNKNOWN)) {
-                        submit(ledger, command, then);
+                        send(ledger, command, then);
                     } else if (result == null) {
                         throw new IllegalStateException(
                                 "ledger=" + ledger + ": its members keep no map for transactions");
                     } else {
-                        access.offsetMs = result.logTimeMs() - environment.clockMs();
+                        final long nowMs = environment.clockMs();
+                        if (access.offsetMs == null
+                                || nowMs - sentMs < TIMEOUT_MS) { // a late answer can have an old time
+                            access.offsetMs = result.logTimeMs() - nowMs;
+                        }
                         then.accept(result, outcome.receipt());
                     }
                 }));
         if (position == Ledger.BACK_PRESSURED) {
-            access.blockedCount++;
-            after(PAUSE_MS, () -> {
-                access.blockedCount--;
-                submit(ledger, command, then);
-            });
+            after(PAUSE_MS, () -> send(ledger, command, then));
         }
     }
 
@@ -344,7 +367,7 @@ public final class TransactionClient {
      * @param map      of a state of the ledger. The calling thread reads it.
      * @param key      the key, or the start of the keys.
      * @param isPrefix whether it is the start.
-     * @param then     runs when the ledger no longer has these locks.
+     * @param then     runs when the ledger no longer has these locks. It may never run if this takes more than 20 s.
      * @return false if the map has no such lock. Then nothing runs.
      */
     public boolean endLocks(
@@ -355,12 +378,20 @@ public final class TransactionClient {
             final Runnable then) {
         final Map<TransactionId, Participant> locks = TransactionTable.prepared(map, key, isPrefix);
         final int[] openCount = {locks.size()};
-        locks.forEach((id, home) -> execute(() -> end(new Participant(ledger, id), home, () -> {
-            openCount[0]--;
-            if (openCount[0] == 0) {
-                then.run();
-            }
-        })));
+        locks.forEach((id, home) -> {
+            final boolean[] hasEnded = {false};
+            runWithTimeout(
+                    List.of(ledger, home.ledger()),
+                    () -> hasEnded[0],
+                    () -> end(new Participant(ledger, id), home, () -> {
+                        hasEnded[0] = true;
+                        openCount[0]--;
+                        if (openCount[0] == 0) {
+                            then.run();
+                        }
+                    }),
+                    () -> hasEnded[0] = true);
+        });
         return !locks.isEmpty();
     }
 

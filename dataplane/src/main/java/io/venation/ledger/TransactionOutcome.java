@@ -5,7 +5,7 @@ package io.venation.ledger;
  *
  * @param kind    what has happened.
  * @param receipt of the decision, or of the refusal by one ledger. It proves the outcome to anyone, except if the kind is {@link Kind#UNKNOWN}.
- *                Null if a ledger has not answered in time.
+ *                Null after a timeout.
  * @param id      of the last attempt, for {@link DistributedTransaction#ask}; null if no attempt has begun.
  * @param attemptCount 1, or more if other transactions had locked the keys, or after {@link DistributedTransaction#retry};
  *                     0 from {@link DistributedTransaction#ask}, or if no attempt has begun.
@@ -19,7 +19,7 @@ public record TransactionOutcome(Kind kind, CommitReceipt receipt, byte[] id, in
         CHANGED,
         /** Nothing has changed, because other transactions used the same keys in all attempts, or because the attempt was aborted. */
         BUSY,
-        /** Nothing has changed, because a ledger has not answered for 20 s. For example, it has no majority. */
+        /** Nothing has changed. The transaction did not end within 20 s, for example because a ledger has no majority. */
         UNAVAILABLE,
         /**
          * All changes happen, or none of them. Without a receipt, the ledger that decides has not answered in time: {@linkplain

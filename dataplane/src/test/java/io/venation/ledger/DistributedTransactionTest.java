@@ -346,7 +346,7 @@ final class DistributedTransactionTest {
     }
 
     @Test
-    void shouldNotQueueMoreCommandsForALedgerThatAcceptsNone() {
+    void shouldSubmitNoMoreCommandsAfterATimeout() {
         try (ModelLedger _ = start(first, second)) {
             world.run(1_000);
             final Set<DirectBuffer> commands = new HashSet<>();
@@ -354,12 +354,13 @@ final class DistributedTransactionTest {
             final Digest paris = client.add(
                     (command, offset, length, withReceipt, then) -> {
                         commands.add(command);
-                        return Ledger.BACK_PRESSURED;
+                        return 0;
                     },
                     world.protocol(first, LedgerNode.class)::history);
             final List<TransactionOutcome> outcomes = new ArrayList<>();
 
             new DistributedTransaction(client).put(paris, Counter.KEY, null).run(outcomes::add);
+            world.run(30_000);
             DistributedTransaction.ask(
                     client,
                     new TransactionTable.Participant(paris, new TransactionId(0, paris)).toBytes(),
@@ -370,6 +371,42 @@ final class DistributedTransactionTest {
                     Set.of(TransactionOutcome.Kind.UNAVAILABLE, TransactionOutcome.Kind.UNKNOWN),
                     Set.copyOf(outcomes.stream().map(TransactionOutcome::kind).toList()));
             assertEquals(1, commands.size(), "only the first call has submitted a command");
+        }
+    }
+
+    /** The time in the late answer is older than a deadline lasts. */
+    @Test
+    void shouldNotTakeItsDeadlinesFromALateAnswer() {
+        try (ModelLedger _ = start(first, second)) {
+            world.run(1_000);
+            final Host host = hosts.get(first);
+            final LedgerNode ledger = world.protocol(first, LedgerNode.class);
+            final MutableInteger delayMs = new MutableInteger();
+            final TransactionClient client = new TransactionClient(host);
+            final Digest paris = client.add(
+                    (command, offset, length, withReceipt, then) -> ledger.submit(
+                            command,
+                            offset,
+                            length,
+                            withReceipt,
+                            outcome -> host.after(delayMs.get(), () -> then.accept(outcome))),
+                    ledger::history);
+            final List<TransactionOutcome.Kind> kinds = new ArrayList<>();
+
+            for (final int nextMs : new int[] {0, 70_000, 0}) {
+                delayMs.set(nextMs);
+                new DistributedTransaction(client)
+                        .put(paris, Counter.KEY, null)
+                        .run(outcome -> kinds.add(outcome.kind()));
+                world.run(75_000);
+            }
+
+            assertEquals(
+                    List.of(
+                            TransactionOutcome.Kind.COMMITTED,
+                            TransactionOutcome.Kind.UNKNOWN,
+                            TransactionOutcome.Kind.COMMITTED),
+                    kinds);
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -90,13 +91,32 @@ final class BankClient implements AutoCloseable {
     List<TransactionOutcome> openAccounts() {
         final List<TransactionOutcome> outcomes =
                 Collections.synchronizedList(new ArrayList<>(Collections.nCopies(known.length() / OPEN_COUNT, null)));
-        IntStream.range(0, outcomes.size()).forEach(part -> {
-            final DistributedTransaction transaction = new DistributedTransaction(transactions.client());
-            IntStream.range(part * OPEN_COUNT, (part + 1) * OPEN_COUNT)
-                    .forEach(account -> transaction.put(ledger(account), key(account), BankHistory.FIRST.toBytes()));
-            transaction.run(outcome -> outcomes.set(part, outcome));
-        });
+        IntStream.range(0, outcomes.size()).forEach(part -> open(part, outcomes));
         return outcomes;
+    }
+
+    private void open(final int part, final List<TransactionOutcome> outcomes) {
+        final DistributedTransaction transaction = new DistributedTransaction(transactions.client());
+        IntStream.range(part * OPEN_COUNT, (part + 1) * OPEN_COUNT)
+                .forEach(account -> transaction.put(ledger(account), key(account), BankHistory.FIRST.toBytes()));
+        transaction.run(afterDecision(outcome -> {
+            if (outcome.kind() == TransactionOutcome.Kind.COMMITTED) {
+                outcomes.set(part, outcome);
+            } else {
+                open(part, outcomes);
+            }
+        }));
+    }
+
+    /** Returns a handler that asks again after a timeout, until the transaction can no longer change anything. */
+    private Consumer<TransactionOutcome> afterDecision(final Consumer<TransactionOutcome> then) {
+        return outcome -> {
+            if (outcome.kind() == TransactionOutcome.Kind.UNKNOWN && outcome.receipt() == null) {
+                DistributedTransaction.ask(transactions.client(), outcome.id(), afterDecision(then));
+            } else {
+                then.accept(outcome);
+            }
+        };
     }
 
     /** Starts the threads. */
@@ -161,11 +181,11 @@ final class BankClient implements AutoCloseable {
                 .expect(ledger(to), key(to), ofTo.toBytes())
                 .put(ledger(from), key(from), less.toBytes())
                 .put(ledger(to), key(to), more.toBytes())
-                .run(outcome -> {
+                .run(afterDecision(outcome -> {
                     history.end(number, System.nanoTime(), outcome.kind());
                     unfinished.remove(number);
                     outcomes.add(outcome);
-                });
+                }));
         final TransactionOutcome outcome = outcomes.take();
         if (outcome.kind() == TransactionOutcome.Kind.COMMITTED) {
             learn(from, less);

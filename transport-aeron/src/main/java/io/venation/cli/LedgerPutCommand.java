@@ -17,8 +17,8 @@ import picocli.CommandLine.Spec;
         description = "Put a value into the ledger. Print its height, which orders all changes.",
         footer = {
             "",
-            "If the current value does not meet the condition, nothing changes, and the exit code is 1. The same happens with a condition"
-                    + " if the ledger has no majority.",
+            "If the current value does not meet the condition, nothing changes, and the exit code is 1. With a condition, the command first"
+                    + " checks for a majority. If that check fails, nothing changes either.",
             "",
             "With --provisional, the change needs no majority of the members, for example while a line is cut. The ledger merges it later. If"
                     + " the key has got another value by then, the provisional one is among the conflicts: venation ledger conflicts",

@@ -561,7 +561,7 @@ final class NetworkStore implements FrameHost, StoreAccess {
 
     @Override
     public CertifiedMap ledger() throws IOException {
-        final LedgerState latest = Requests.await(ledger.submit(new UnsafeBuffer(new byte[0]), true))
+        final LedgerState latest = Requests.awaitRead(ledger.submit(new UnsafeBuffer(new byte[0]), true), "")
                 .receipt()
                 .state();
         return new CertifiedMap(latest, ledger::frame);

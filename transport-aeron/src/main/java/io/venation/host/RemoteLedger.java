@@ -35,9 +35,6 @@ final class RemoteLedger implements Ledger, AutoCloseable {
     /** A connection carries one request at a time. */
     private static final int CONNECTION_LIMIT = 8;
 
-    /** Most commands without an outcome. */
-    private static final int COMMAND_COUNT_LIMIT = 1_024;
-
     /** A node that is cut off from the members accepts a command, and does not answer. Another node can. */
     private static final long FIRST_PATIENCE_MS = 2_000;
 
@@ -55,7 +52,6 @@ final class RemoteLedger implements Ledger, AutoCloseable {
     private final AtomicBoolean isReported = new AtomicBoolean();
 
     private final Semaphore permits = new Semaphore(CONNECTION_LIMIT, true);
-    private final Semaphore commands = new Semaphore(COMMAND_COUNT_LIMIT);
     private final Set<NodeClient> open = ConcurrentHashMap.newKeySet();
     private final Queue<NodeClient> idle = new ConcurrentLinkedQueue<>();
     private final AtomicLong submittedCount = new AtomicLong();
@@ -113,18 +109,7 @@ final class RemoteLedger implements Ledger, AutoCloseable {
             final Consumer<Outcome> then) {
         final byte[] bytes = new byte[length];
         command.getBytes(offset, bytes);
-        if (!commands.tryAcquire()) {
-            return BACK_PRESSURED;
-        }
-        Thread.startVirtualThread(() -> {
-            final Outcome outcome;
-            try {
-                outcome = submit(bytes);
-            } finally {
-                commands.release();
-            }
-            then.accept(outcome);
-        });
+        Thread.startVirtualThread(() -> then.accept(submit(bytes)));
         return submittedCount.getAndIncrement();
     }
 

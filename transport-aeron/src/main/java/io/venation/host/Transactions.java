@@ -117,7 +117,7 @@ public final class Transactions implements AutoCloseable {
      *
      * @param connector opens up to eight connections for each ledger.
      * @param errors    receives the exceptions of callbacks. If five requests for a ledger fail in a row, it also receives the reason, as an
-     *                  {@link IOException}. The transactions continue to try.
+     *                  {@link IOException}. The transactions continue to try until their timeout.
      * @return the object. Close it.
      * @throws IOException if the node does not answer, or does not allow it.
      */

@@ -147,6 +147,7 @@ final class NamedLedgerCommandTest {
                 .put(a.transactions().ledger("paris"), "shape".getBytes(UTF_8), ACCOUNT)
                 .run(outcome::complete);
         assertFails("nothing has changed: ", ledger("a", "put sound loud --if-absent --ledger paris"));
+        // The client has never reached paris, so it has sent no COMMIT.
         assertEquals(TransactionOutcome.Kind.UNAVAILABLE, outcome.get().kind());
         launch("b", b.address());
         while (!ledger("a", "scan s --ledger paris").out().equals("size  small\n")) {
