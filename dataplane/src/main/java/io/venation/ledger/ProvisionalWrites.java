@@ -58,7 +58,7 @@ public class ProvisionalWrites {
      * Writes that a node sends to the ledger at a time. The last one requests a receipt, so the members make a state soon. If one state
      * contained all the changes, the commands of others would wait for it.
      */
-    private static final int WINDOW = 112;
+    private static final int WINDOW = 160;
 
     /** The ledger counts as merging for this time after its last progress. */
     private static final long MERGING_NS = TimeUnit.SECONDS.toNanos(1);
@@ -121,6 +121,9 @@ public class ProvisionalWrites {
     private final Map<Digest, VectorClock> known = new HashMap<>();
     /** The nodes that should send writes soon. */
     private final Set<Digest> requested = new HashSet<>();
+
+    /** The nodes that have requested writes since the branch was last empty. */
+    private final Set<Digest> requesters = new HashSet<>();
 
     /** The nodes that get a request after the current save. */
     private final Set<Digest> postponed = new HashSet<>();
@@ -287,6 +290,9 @@ public class ProvisionalWrites {
         });
         merged.clear();
         branch.removeMerged(this::merged);
+        if (branch.size() == 0) {
+            requesters.clear();
+        }
         for (final ProvisionalWrite write : latest.removeMerged(this::merged)) {
             store(write, false);
             isChanged = true;
@@ -411,12 +417,7 @@ public class ProvisionalWrites {
                 requestAfterSave(from);
                 confirm();
             }
-            case final BranchMessage.Want request -> {
-                final boolean isMergingMany = isMerging() && isSendingMany();
-                if (!isMergingMany) { // otherwise the writes arrive sooner through the ledger
-                    send(from, request.clock());
-                }
-            }
+            case final BranchMessage.Want request -> onWant(from, request.clock());
             case final BranchMessage.Writes sentWrites -> {
                 requested.remove(from);
                 final int count = latest.size();
@@ -473,6 +474,18 @@ public class ProvisionalWrites {
                         .allMatch(id -> announced.get(id) - last(id) > WINDOW
                                 && mergedNs.containsKey(id)
                                 && nowNs - mergedNs.get(id) < MERGING_NS);
+    }
+
+    /**
+     * Answers a request, unless many writes will arrive sooner through the ledger. This holds while this node is merging them. It probably
+     * also holds for the first request of a node, because a cut has just ended. If not, that node repeats its request after a second.
+     */
+    private void onWant(final Digest from, final VectorClock has) {
+        final boolean isFirst = requesters.add(from);
+        final boolean isMergeLikely = isFirst || isMerging();
+        if (!isMergeLikely || !isSendingMany()) {
+            send(from, has);
+        }
     }
 
     private void send(final Digest to, final VectorClock has) {

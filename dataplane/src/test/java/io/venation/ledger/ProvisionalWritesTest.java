@@ -234,6 +234,22 @@ final class ProvisionalWritesTest {
     }
 
     @Test
+    void shouldSendManyWritesToANewNeighbourOnlyIfItAsksAgain() {
+        world.divide(Map.of(nodes.get(0), 1));
+        writeMany(1_000);
+        world.run(2_000);
+        final ProvisionalWrites writer = node(1).provisionalWrites();
+        final BranchMessage request = new BranchMessage.Want(VectorClock.EMPTY);
+        final long before = world.messageCount();
+
+        writer.onMessage(nodes.get(1), request);
+        assertEquals(before, world.messageCount());
+
+        writer.onMessage(nodes.get(1), request);
+        assertEquals(before + 1, world.messageCount());
+    }
+
+    @Test
     void shouldSendTheWritesOfOthersOnlyAtItsNextRepetition() {
         cutOffTheFirstTwo();
         world.run(1_000 - TimeUnit.NANOSECONDS.toMillis(world.nanoTime()) % 1_000); // all nodes repeat at full seconds
