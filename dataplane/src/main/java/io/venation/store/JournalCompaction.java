@@ -25,6 +25,12 @@ final class JournalCompaction {
     /** A journal is compacted if it has this many times the records that its state needs. */
     static final int FACTOR = 4;
 
+    /** While a store is in use, a compaction delays its work. So it waits for this factor, or for {@link #BUSY_COUNT} records. */
+    static final int BUSY_FACTOR = 16;
+
+    /** This number of records has 80 MiB. */
+    private static final int BUSY_COUNT = 8 * MIN_COUNT;
+
     private static final int RUN_COUNT = JournalLayout.RUN_LENGTH / JournalLayout.RECORD_LENGTH;
 
     /**
@@ -83,10 +89,19 @@ final class JournalCompaction {
     /** Returns whether a journal has so many obsolete records that a compaction pays. */
     static boolean isDue(final Journal journal, final StoreState state) {
         final long count = journal.end() - journal.base();
+        return count >= MIN_COUNT && count / FACTOR >= neededCount(state) && count <= Integer.MAX_VALUE;
+    }
+
+    /** Does the same for a store that is in use: see {@link #BUSY_FACTOR}. */
+    static boolean isDueWhileBusy(final Journal journal, final StoreState state) {
+        return isDue(journal, state)
+                && journal.end() - journal.base() >= Math.min(BUSY_FACTOR * neededCount(state), BUSY_COUNT);
+    }
+
+    private static long neededCount(final StoreState state) {
         final long pins =
                 state.roots.values().stream().mapToLong(Long::longValue).sum();
-        final long needed = state.frameCount + state.quarantinedCount + 2 * pins;
-        return count >= MIN_COUNT && count / FACTOR >= needed && count <= Integer.MAX_VALUE;
+        return state.frameCount + state.quarantinedCount + 2 * pins;
     }
 
     /**

@@ -267,9 +267,9 @@ final class JournalWriter implements AutoCloseable {
         }
     }
 
-    /** Does the same in two steps: see {@link #compactLater}. */
+    /** Does the same less often, and in two steps: see {@link #compactLater}. */
     void compactLaterIfDue() {
-        if (scan != null || JournalCompaction.isDue(journal, state)) {
+        if (scan != null || JournalCompaction.isDueWhileBusy(journal, state)) {
             compactLater();
         }
     }

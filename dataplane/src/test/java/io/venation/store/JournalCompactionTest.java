@@ -74,6 +74,31 @@ class JournalCompactionTest extends StoreFixture {
         }
     }
 
+    /** The state needs an eighth of the shortest journal that is compacted, because each pin has two records. */
+    @Test
+    void shouldLetTheJournalGrowLongerWhileTheStoreIsInUse() throws IOException {
+        try (MappedFrameStore store = open()) {
+            putAndPin(store);
+            for (int i = 0; i < JournalCompaction.MIN_COUNT / JournalCompaction.BUSY_FACTOR; i++) {
+                store.pin(digest);
+            }
+
+            repeatPins(store, JournalCompaction.MIN_COUNT / 4);
+            compactInSteps(store);
+            assertFalse(Files.exists(journal(1)));
+
+            repeatPins(store, JournalCompaction.MIN_COUNT / 4);
+            compactInSteps(store);
+            assertTrue(Files.exists(journal(1)));
+        }
+    }
+
+    private static void compactInSteps(final MappedFrameStore store) {
+        store.free(Set.of());
+        store.force();
+        store.free(Set.of());
+    }
+
     @Test
     void shouldRecoverFromACompactedJournal() throws IOException {
         final MappedFrameStore store = open();
