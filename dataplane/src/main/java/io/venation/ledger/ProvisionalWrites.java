@@ -477,8 +477,8 @@ public class ProvisionalWrites {
     }
 
     /**
-     * Answers a request, unless many writes will arrive sooner through the ledger. This holds while this node is merging them. It probably
-     * also holds for the first request of a node, because a cut has just ended. If not, that node repeats its request after a second.
+     * Answers a request, unless many writes will arrive sooner through the ledger. This holds while this node is merging them. The first
+     * request of a node usually means that a cut has ended, and the merge will begin. If not, that node asks again after a second.
      */
     private void onWant(final Digest from, final VectorClock has) {
         final boolean isFirst = requesters.add(from);

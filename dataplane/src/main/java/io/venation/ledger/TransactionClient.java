@@ -36,6 +36,9 @@ public final class TransactionClient {
     /** Time between two checks whether a ledger has answered again. */
     private static final long SILENT_PAUSE_MS = 100;
 
+    /** No work begins while a ledger has so many commands without an answer. */
+    private static final int OPEN_LIMIT = 1_024;
+
     /** Pause before a command is sent again. */
     private static final long PAUSE_MS = 10;
 
@@ -99,7 +102,9 @@ public final class TransactionClient {
         /** Commands without an answer. */
         private int openCount;
 
-        /** Whether there was a timeout, and the ledger has answered none of its open commands since then. */
+        private long answerCount;
+
+        /** Whether the ledger has open commands, and has given no answer for the whole length of a timeout. */
         private boolean isSilent;
 
         /** Actions that each submit a postponed {@code RESOLVE}, see {@link #resolveSoon}. */
@@ -214,7 +219,7 @@ public final class TransactionClient {
 
     /**
      * Runs work that needs answers of ledgers, with a timeout. Its commands stay queued after the timeout, and can hold locks. To limit
-     * their number, later work for these ledgers begins only when they have answered again.
+     * their number, later work waits while one of its ledgers is silent, or has {@link #OPEN_LIMIT} open commands.
      *
      * @param used      ledgers of the work.
      * @param hasEnded  returns whether the work has ended.
@@ -228,8 +233,13 @@ public final class TransactionClient {
             final Runnable onTimeout) {
         execute(() -> {
             final List<Access> accesses = used.stream().map(ledgers::get).toList();
+            final long[] answerCounts =
+                    accesses.stream().mapToLong(access -> access.answerCount).toArray();
             checkTimeout(timeoutMs, hasEnded, () -> {
-                accesses.forEach(access -> access.isSilent = access.openCount > 0);
+                for (int i = 0; i < answerCounts.length; i++) {
+                    final Access access = accesses.get(i);
+                    access.isSilent |= access.openCount > 0 && access.answerCount == answerCounts[i];
+                }
                 onTimeout.run();
             });
             runUnlessSilent(accesses, hasEnded, work);
@@ -251,7 +261,7 @@ public final class TransactionClient {
         if (hasEnded.getAsBoolean()) {
             return;
         }
-        if (accesses.stream().anyMatch(access -> access.isSilent)) {
+        if (accesses.stream().anyMatch(access -> access.isSilent || access.openCount >= OPEN_LIMIT)) {
             after(SILENT_PAUSE_MS, () -> runUnlessSilent(accesses, hasEnded, work));
         } else {
             work.run();
@@ -275,6 +285,7 @@ public final class TransactionClient {
         access.openCount++;
         send(ledger, command, (result, receipt) -> {
             access.openCount--;
+            access.answerCount++;
             access.isSilent = false;
             then.accept(result, receipt);
         });
@@ -302,8 +313,7 @@ public final class TransactionClient {
                                 "ledger=" + ledger + ": its members keep no map for transactions");
                     } else {
                         final long nowMs = environment.clockMs();
-                        if (access.offsetMs == null
-                                || nowMs - sentMs < TIMEOUT_MS) { // a late answer can have an old time
+                        if (nowMs - sentMs < TIMEOUT_MS) { // a late answer can have an old time
                             access.offsetMs = result.logTimeMs() - nowMs;
                         }
                         then.accept(result, outcome.receipt());
@@ -367,7 +377,7 @@ public final class TransactionClient {
      * @param map      of a state of the ledger. The calling thread reads it.
      * @param key      the key, or the start of the keys.
      * @param isPrefix whether it is the start.
-     * @param then     runs when the ledger no longer has these locks. It may never run if this takes more than 20 s.
+     * @param then     runs when the ledger no longer has these locks. If they have not ended after 20 s, it may never run.
      * @return false if the map has no such lock. Then nothing runs.
      */
     public boolean endLocks(

@@ -374,9 +374,33 @@ final class DistributedTransactionTest {
         }
     }
 
-    /** The time in the late answer is older than a deadline lasts. */
     @Test
-    void shouldNotTakeItsDeadlinesFromALateAnswer() {
+    void shouldLimitTheCommandsWithoutAnAnswer() {
+        try (ModelLedger _ = start(first, second)) {
+            world.run(1_000);
+            final MutableInteger count = new MutableInteger();
+            final TransactionClient client = new TransactionClient(hosts.get(first));
+            final Digest paris = client.add(
+                    (command, offset, length, withReceipt, then) -> {
+                        count.increment();
+                        return 0;
+                    },
+                    world.protocol(first, LedgerNode.class)::history);
+
+            for (int i = 0; i < 1_100; i++) {
+                new DistributedTransaction(client).put(paris, Counter.KEY, null).run(outcome -> {});
+            }
+            world.run(1_000);
+
+            assertEquals(1_024, count.get());
+        }
+    }
+
+    /** The time in the late answer is older than a deadline lasts. */
+    @ParameterizedTest
+    @CsvSource({"0, COMMITTED, UNKNOWN", "70000, UNAVAILABLE, COMMITTED"})
+    void shouldNotTakeItsDeadlinesFromALateAnswer(
+            final int firstDelayMs, final TransactionOutcome.Kind firstKind, final TransactionOutcome.Kind secondKind) {
         try (ModelLedger _ = start(first, second)) {
             world.run(1_000);
             final Host host = hosts.get(first);
@@ -393,7 +417,7 @@ final class DistributedTransactionTest {
                     ledger::history);
             final List<TransactionOutcome.Kind> kinds = new ArrayList<>();
 
-            for (final int nextMs : new int[] {0, 70_000, 0}) {
+            for (final int nextMs : new int[] {firstDelayMs, 70_000 - firstDelayMs, 0}) {
                 delayMs.set(nextMs);
                 new DistributedTransaction(client)
                         .put(paris, Counter.KEY, null)
@@ -401,12 +425,7 @@ final class DistributedTransactionTest {
                 world.run(75_000);
             }
 
-            assertEquals(
-                    List.of(
-                            TransactionOutcome.Kind.COMMITTED,
-                            TransactionOutcome.Kind.UNKNOWN,
-                            TransactionOutcome.Kind.COMMITTED),
-                    kinds);
+            assertEquals(List.of(firstKind, secondKind, TransactionOutcome.Kind.COMMITTED), kinds);
         }
     }
 
