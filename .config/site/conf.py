@@ -47,6 +47,7 @@ SECTIONS = {
         "hashing/README",
         "native/README",
         ".github/CONTRIBUTING",
+        ".github/LONG-TESTS",
     ],
 }
 
