@@ -53,6 +53,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has evidence against a node. `venation node status` names the file."
+      - alert: VenationLedgerWaits
+        expr: venation_ledger_waiting_commands > 0 and increase(venation_ledger_height_total[2m]) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The ledger does not answer {{ $labels.instance }}. `venation ledger members` lists the nodes that must run."
       - alert: VenationStoreLacksCopies
         expr: venation_store_incomplete_frames > 0
         for: 15m

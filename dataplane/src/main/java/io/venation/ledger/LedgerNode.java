@@ -388,6 +388,11 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         return protocol.history();
     }
 
+    /** Returns the last report of another node, or null. A node reports to its neighbours once a second. Any thread. */
+    public LedgerProtocol.Report report(final Digest node) {
+        return protocol.report(node);
+    }
+
     /** Returns the latest certified state, or null. */
     public LedgerState state() {
         return protocol.state();

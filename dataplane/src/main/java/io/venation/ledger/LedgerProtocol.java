@@ -13,6 +13,7 @@ import io.venation.receipt.Digest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -42,6 +43,14 @@ public final class LedgerProtocol implements Protocol {
 
     /** Time for a majority to sign a state, after two members have signed different ones. */
     private static final long DIFFERENCE_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /**
+     * Contains what another node has last claimed to know. It is only for monitoring, so nobody checks it.
+     *
+     * @param height of its latest certified state.
+     * @param timeNs of the arrival, by the clock of the host.
+     */
+    public record Report(long height, long timeNs) {}
 
     /** Receives the results, on the thread of the protocol. */
     public interface Listener {
@@ -85,6 +94,8 @@ public final class LedgerProtocol implements Protocol {
     private final StateVotes votes = new StateVotes();
     /** By node that has sent a wrong signature: until when this node ignores it. So nobody can keep this node busy. */
     private final Map<Digest, Long> ignored = new HashMap<>();
+
+    private final Map<Digest, Report> reports = new ConcurrentHashMap<>();
 
     private final EpochHistory founding;
     private volatile EpochHistory history;
@@ -138,6 +149,11 @@ public final class LedgerProtocol implements Protocol {
     /** Returns the epochs that this node knows. Any thread. */
     public EpochHistory history() {
         return history;
+    }
+
+    /** Returns the last report of another node, or null. Any thread. */
+    Report report(final Digest node) {
+        return reports.get(node);
     }
 
     /** Returns the latest certified state, or null. */
@@ -351,7 +367,10 @@ public final class LedgerProtocol implements Protocol {
         }
         switch ((LedgerMessage) message) {
             case final Vote vote -> onVote(from, vote);
-            case final Head head -> onHead(from, head);
+            case final Head head -> {
+                reports.put(from, new Report(head.state().height(), host.nanoTime()));
+                onHead(from, head);
+            }
             case final WantProof request ->
                 history.proofs().stream()
                         .filter(proof -> request.epoch() >= 1 && proof.next().number() > request.epoch())

@@ -69,7 +69,8 @@ public final class SubscriptionCounters implements AutoCloseable {
         } else if (index >= REJECTED && index < NAMES.length) {
             final Map<String, String> withReason = new TreeMap<>(labels);
             withReason.put(
-                    "reason", RejectReason.ofCode(index - REJECTED + 1).name().toLowerCase(Locale.ROOT));
+                    Samples.REASON,
+                    RejectReason.ofCode(index - REJECTED + 1).name().toLowerCase(Locale.ROOT));
             samples.add(Metric.REJECTED_FRAMES_TOTAL, withReason, value);
         }
     }

@@ -154,7 +154,7 @@ final class CacheTraining {
                 .listen(address)
                 .address(address)
                 .invitation(invitation)
-                .statusFormat(NodeStatusText::of);
+                .statusFormat(status -> NodeStatusText.of(status, new CommandMetrics(directory)));
         return VenationNode.launch(hasLedger ? context.ledger() : context);
     }
 

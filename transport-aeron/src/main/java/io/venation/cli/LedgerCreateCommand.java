@@ -77,7 +77,7 @@ final class LedgerCreateCommand implements Callable<Integer> {
             final Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("ok", missingCount == 0);
             fields.put("ledger", name);
-            fields.put("missingSigners", missingCount);
+            fields.put("missing_signers", missingCount);
             console.line(Json.of(fields));
         } else if (missingCount == 0) {
             console.line("ledger " + name + " works. Select it with --ledger " + name);

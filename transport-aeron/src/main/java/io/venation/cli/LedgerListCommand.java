@@ -52,7 +52,7 @@ final class LedgerListCommand implements Callable<Integer> {
             final List<Integer> ports = VenationNode.portOffsets(each);
             final Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("ledger", each.name());
-            fields.put("portOffsets", ports);
+            fields.put("port_offsets", ports);
             fields.put("id", each.id().toString());
             console.line(
                     json

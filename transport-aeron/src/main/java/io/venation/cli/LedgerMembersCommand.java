@@ -119,7 +119,7 @@ final class LedgerMembersCommand implements Callable<Integer> {
     private static String describe(final Map<?, ?> change, final Map<String, Object> status) {
         return String.join(", ", LedgerRecoverCommand.names(members(change), NodeStatusText.nodes(status))) + " (trust "
                 + change.get("trust") + "), signed by "
-                + ((List<?>) change.get("signers")).size() + " of " + change.get("neededSigners");
+                + ((List<?>) change.get("signers")).size() + " of " + change.get("needed_signers");
     }
 
     /** Signs the change of another member. Returns how many more members must do so. */

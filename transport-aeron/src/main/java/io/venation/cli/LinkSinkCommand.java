@@ -4,7 +4,6 @@ import io.aeron.exceptions.AeronException;
 import io.venation.aeron.CounterMetrics;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.journal.PeerStatus;
-import io.venation.link.LinkMetrics;
 import io.venation.link.LinkSink;
 import io.venation.security.KeyDirectory;
 import io.venation.session.NodeConnections;
@@ -95,8 +94,7 @@ final class LinkSinkCommand extends StorageCommand {
         Interruption.defer();
         try (EmbeddedDriver driver = EmbeddedDriver.launch();
                 NodeConnections nodes = NetworkOption.connections(driver, keys);
-                StatusPage page =
-                        pageOption.open(directory, new CounterMetrics(driver.aeron()), new LinkMetrics(directory))) {
+                StatusPage page = pageOption.openLink(directory, new CounterMetrics(driver.aeron()))) {
             return ServeRunner.run(
                     new LinkSink(
                             SessionContext.of(driver.aeron(), kernels(), nodes).counted(),

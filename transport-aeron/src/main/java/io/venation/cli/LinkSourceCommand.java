@@ -3,7 +3,6 @@ package io.venation.cli;
 import io.aeron.exceptions.AeronException;
 import io.venation.aeron.CounterMetrics;
 import io.venation.aeron.EmbeddedDriver;
-import io.venation.link.LinkMetrics;
 import io.venation.link.LinkSource;
 import io.venation.security.KeyDirectory;
 import io.venation.session.NodeConnections;
@@ -62,8 +61,7 @@ final class LinkSourceCommand extends StorageCommand {
         Interruption.defer();
         try (EmbeddedDriver driver = EmbeddedDriver.launch(line.options(), EmbeddedDriver.LOCAL_SILENCE_NS);
                 NodeConnections nodes = NetworkOption.connections(driver, keys);
-                StatusPage page =
-                        pageOption.open(directory, new CounterMetrics(driver.aeron()), new LinkMetrics(directory))) {
+                StatusPage page = pageOption.openLink(directory, new CounterMetrics(driver.aeron()))) {
             return ServeRunner.run(
                     new LinkSource(
                             SessionContext.of(driver.aeron(), kernels(), nodes).counted(),

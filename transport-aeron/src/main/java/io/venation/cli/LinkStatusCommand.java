@@ -2,9 +2,13 @@ package io.venation.cli;
 
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.JournalControl;
+import io.venation.journal.JournalDirectory;
 import io.venation.journal.JournalGap;
 import io.venation.journal.PeerStatus;
+import io.venation.link.LinkMetrics;
+import io.venation.metrics.Samples;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -55,7 +59,9 @@ final class LinkStatusCommand extends StorageCommand {
     private void print(final JournalControl control) throws IOException {
         final long nowMs = System.currentTimeMillis();
         if (json()) {
-            console().line(Json.of(fields(control, nowMs)));
+            final Samples metrics = new Samples();
+            new LinkMetrics(directory).addTo(metrics);
+            console().line(StatusJson.of("venation link status", metrics, details(directory)));
             return;
         }
         final long refused = control.refusedDatagrams();
@@ -91,31 +97,36 @@ final class LinkStatusCommand extends StorageCommand {
                 gap.end() - 1);
     }
 
-    private Map<String, Object> fields(final JournalControl control, final long nowMs) throws IOException {
+    /** Returns the fields of the {@link StatusJson} that are no metrics. While the directory has no journal, there is only its name. */
+    static Map<String, Object> details(final Path directory) {
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("directory", directory.toString());
+        try {
+            if (JournalDirectory.hasJournal(directory)) {
+                try (JournalControl control = JournalControl.open(directory)) {
+                    addJournal(fields, directory, control);
+                }
+            }
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+        return fields;
+    }
+
+    private static void addJournal(final Map<String, Object> fields, final Path directory, final JournalControl control)
+            throws IOException {
         final List<Object> sites = new ArrayList<>();
         for (final PeerStatus peer : control.peers()) {
-            final long behind = behindFrames(control, peer);
             final Map<String, Object> site = new LinkedHashMap<>();
             site.put("name", peer.name());
-            site.put("state", state(peer));
             site.put("durable", peer.durable());
-            site.put("behind_frames", behind);
-            site.put("behind_bytes", behind * SealedFrameLayout.LENGTH);
-            site.put("behind_ms", control.ageMs(directory, peer.durable(), nowMs));
             site.put("heard_ms", peer.heardMs());
-            site.put("round_trip_ns", known(peer.roundTripNs()));
-            site.put("loss_ppm", known(peer.lossPpm()));
-            site.put("bytes_per_second", peer.bytesPerSecond());
-            site.put("line_bytes_per_second", known(peer.lineBytesPerSecond()));
             site.put("error", peer.failure().isEmpty() ? null : peer.failure());
             sites.add(site);
         }
         final JournalControl.Position position = control.durablePosition();
-        final Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("stream", control.header().streamId().toString());
         fields.put("first", control.first());
-        fields.put("next", control.written());
-        fields.put("durable", control.durable());
         fields.put("chain_head", position == null ? null : position.chainHead().toString());
         fields.put("refused_datagrams", control.refusedDatagrams());
         fields.put(
@@ -124,11 +135,6 @@ final class LinkStatusCommand extends StorageCommand {
                         .map(gap -> Map.of("first", gap.first(), "next", gap.end()))
                         .toList());
         fields.put("sites", sites);
-        return fields;
-    }
-
-    private static long behindFrames(final JournalControl control, final PeerStatus peer) {
-        return Math.max(0, control.written() - peer.durable());
     }
 
     private static String state(final PeerStatus peer) {
@@ -136,15 +142,11 @@ final class LinkStatusCommand extends StorageCommand {
     }
 
     private String behind(final JournalControl control, final PeerStatus peer, final long nowMs) throws IOException {
-        final long frames = behindFrames(control, peer);
+        final long frames = Math.max(0, control.written() - peer.durable());
         return frames == 0
                 ? "0 frames"
                 : Amount.frames(frames) + ", " + Amount.of(frames * SealedFrameLayout.LENGTH) + ", "
                         + duration(control.ageMs(directory, peer.durable(), nowMs));
-    }
-
-    private static Long known(final long value) {
-        return value == PeerStatus.UNKNOWN ? null : value;
     }
 
     private static String line(final PeerStatus peer) {

@@ -5,6 +5,7 @@ import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
 import io.venation.host.DistributedCAM;
 import io.venation.host.NetworkCheck;
+import io.venation.metrics.Metric;
 import io.venation.object.FrameFault;
 import io.venation.object.ObjectDamageException;
 import io.venation.object.ObjectReader;
@@ -287,7 +288,7 @@ final class NetworkAudit {
             trial.print("node " + node.number() + " has lost its disk, and starts as a new node");
             trial.start(node, trial.joinLine());
         } else {
-            final long frameCount = NetworkTrial.frameCount(node, "frames");
+            final long frameCount = NetworkTrial.frameCount(node, Metric.STORE_FRAMES);
             trial.killNow(node);
             damage(node, frameCount);
             trial.print("node " + node.number() + " has damaged frames");
@@ -372,7 +373,7 @@ final class NetworkAudit {
         trial.await("the disks have only the wanted frames", () -> {
             long count = 0;
             for (final TriedNode node : trial.nodes()) {
-                count += NetworkTrial.frameCount(node, "frames");
+                count += NetworkTrial.frameCount(node, Metric.STORE_FRAMES);
             }
             return count == NetworkTrial.COPY_COUNT * frameCount;
         });

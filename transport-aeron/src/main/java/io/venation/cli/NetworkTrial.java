@@ -6,6 +6,7 @@ import io.venation.frame.LatticeFrame;
 import io.venation.host.NodeClient;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.StateProof;
+import io.venation.metrics.Metric;
 import io.venation.receipt.Digest;
 import java.io.IOException;
 import java.time.Duration;
@@ -136,7 +137,7 @@ final class NetworkTrial extends LedgerTrial {
 
     @Override
     void kill(final TriedNode node) throws IOException {
-        final long frameCount = frameCount(node, "frames");
+        final long frameCount = frameCount(node, Metric.STORE_FRAMES);
         killMember(node);
         print("node " + node.number() + " had copies of " + Amount.frames(frameCount));
         require(running().size() >= COPY_COUNT, "too few nodes run for " + COPY_COUNT + " copies. Start one of them");
@@ -151,15 +152,15 @@ final class NetworkTrial extends LedgerTrial {
                         GRACE));
     }
 
-    static long frameCount(final TriedNode node, final String field) throws IOException {
-        return ((Number) node.status().get(field)).longValue();
+    static long frameCount(final TriedNode node, final Metric metric) throws IOException {
+        return (long) StatusJson.sum(node.status(), metric);
     }
 
     /** Returns how many frames the running nodes have copied from others. */
     private long receivedCount() throws IOException {
         long count = 0;
         for (final TriedNode node : running()) {
-            count += frameCount(node, "receivedFrames");
+            count += frameCount(node, Metric.STORE_COPIED_FRAMES_TOTAL);
         }
         return count;
     }

@@ -17,6 +17,7 @@ import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -179,12 +180,13 @@ final class NodeStartCommand implements Callable<Integer> {
                     spec.commandLine(), "--copies=" + copies + ": must be from 1 to " + ShardMap.COPY_LIMIT);
         }
         final LinePrinter printer = new LinePrinter(console);
+        final CommandMetrics process = new CommandMetrics(node.path());
         final NodeContext context = new NodeContext(node.directory())
                 .listen(listen.text())
                 .address((address == null ? listen : address).text())
                 .zone(zone)
                 .invitation(join == null ? null : invitation(console))
-                .statusFormat(NodeStatusText::of)
+                .statusFormat(status -> NodeStatusText.of(status, process))
                 .onBroadcast(broadcast -> print(printer, broadcast))
                 .onError(error -> printer.error(error instanceof IOException ? error.getMessage() : error.toString()));
         if (store) {
@@ -207,10 +209,9 @@ final class NodeStartCommand implements Callable<Integer> {
                 VenationNode running =
                         VenationNode.launch(context); // can wait long, until an interruption ends the process
                 StatusPage page = pageOption.open(
-                        node.path(),
+                        List.of(new NodeMetrics(running), process),
                         () -> NodeStatusText.fields(new NodeMetrics(running).status()),
-                        store ? gateway(running, node.path()) : null,
-                        new NodeMetrics(running))) {
+                        store ? gateway(running, node.path()) : null)) {
             Interruption.defer();
             console.error("node " + running.id() + " runs at " + running.address() + page.greeting());
             if (admitsGuests) {

@@ -66,8 +66,8 @@ final class NodeStatusCommand implements Callable<Integer> {
     }
 
     private static String connection(final Map<?, ?> member) {
-        return member.get("latencyMs") == null
-                ? Objects.toString(member.get("problem"), "")
-                : member.get("latencyMs") + " ms";
+        return member.get("round_trip_seconds") instanceof final Number seconds
+                ? Math.round(seconds.doubleValue() * 1e5) / 1e2 + " ms"
+                : Objects.toString(member.get("problem"), "");
     }
 }

@@ -4,11 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.frame.LatticeCoordinates;
 import io.venation.host.DiskUsage;
+import io.venation.host.NodeMetrics;
 import io.venation.host.NodeStatus;
 import io.venation.host.PlannedChange;
+import io.venation.metrics.Metrics;
+import io.venation.metrics.Samples;
 import io.venation.overlay.Member;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,8 +26,15 @@ final class NodeStatusText {
 
     private NodeStatusText() {}
 
-    static String of(final NodeStatus status) {
-        return Json.of(fields(status));
+    /** Returns the same text as the page of the node. If the process cannot read its disk, the values of the disk are missing. */
+    static String of(final NodeStatus status, final Metrics.Source process) {
+        final Samples metrics = NodeMetrics.of(status);
+        try {
+            process.addTo(metrics);
+        } catch (final IOException e) {
+            // other commands need the status to repair the network
+        }
+        return StatusJson.of("venation node start", metrics, fields(status));
     }
 
     static Map<String, Object> fields(final NodeStatus status) {
@@ -38,8 +49,6 @@ final class NodeStatusText {
         fields.put(
                 "changes", status.changes().stream().map(NodeStatusText::change).toList());
         if (status.stored() != null) {
-            fields.put("frames", status.stored().frameCount());
-            fields.put("receivedFrames", status.stored().receivedCount());
             fields.put("store", StoreStatusText.of(status));
         }
         final List<Object> messages = new ArrayList<>();
@@ -62,7 +71,7 @@ final class NodeStatusText {
         fields.put("trust", change.trust().name().toLowerCase(Locale.ROOT));
         fields.put(
                 "signers", change.signers().stream().map(NodeStatusText::name).toList());
-        fields.put("neededSigners", change.neededCount());
+        fields.put("needed_signers", change.neededCount());
         return fields;
     }
 
@@ -80,13 +89,13 @@ final class NodeStatusText {
                 status.stored() == null ? null : status.stored().disks().get(member.node());
         if (disk != null) {
             fields.put("frames", disk.frameCount());
-            fields.put("storedBytes", disk.storedBytes());
-            fields.put("freeBytes", disk.freeBytes());
-            fields.put("diskBytes", disk.totalBytes());
+            fields.put("stored_bytes", disk.storedBytes());
+            fields.put("free_bytes", disk.freeBytes());
+            fields.put("disk_bytes", disk.totalBytes());
             fields.put("reads", disk.readCount());
         }
         final Long latencyNs = status.latenciesNs().get(member.node());
-        fields.put("latencyMs", latencyNs == null ? null : Math.round(latencyNs / 1e4) / 1e2);
+        fields.put("round_trip_seconds", latencyNs == null ? null : latencyNs / 1e9);
         final String lie = status.lies().get(member.node());
         fields.put("lie", lie);
         fields.put("invalid", status.invalid().get(member.node()));

@@ -1,9 +1,9 @@
 package io.venation.cli;
 
+import io.venation.link.LinkMetrics;
 import io.venation.metrics.Metrics;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -44,29 +44,26 @@ final class PageOption {
     }
 
     /**
-     * Opens the page of a command that is no node.
+     * Opens the page of a command that has only metrics.
      *
      * @param directory that the command writes or serves.
      */
     StatusPage open(final Path directory, final Metrics.Source... sources) throws IOException {
-        return open(directory, Map::of, null, sources);
+        return StatusPage.open(port, metrics, StatusPage.Content.of(spec.qualifiedName(), directory, sources));
     }
 
-    /**
-     * Opens a page.
-     *
-     * @param details returns more fields for the JSON.
-     * @param gateway serves stored files, or null.
-     */
+    /** Opens the page of a site of a link. */
+    StatusPage openLink(final Path directory, final Metrics.Source streams) throws IOException {
+        return open(
+                List.of(streams, new LinkMetrics(directory), new CommandMetrics(directory)),
+                () -> LinkStatusCommand.details(directory),
+                null);
+    }
+
+    /** Opens a page, see {@link StatusPage.Content}. */
     StatusPage open(
-            final Path directory,
-            final Supplier<Map<String, Object>> details,
-            final Gateway gateway,
-            final Metrics.Source... sources)
+            final List<Metrics.Source> sources, final Supplier<Map<String, Object>> details, final Gateway gateway)
             throws IOException {
-        final List<Metrics.Source> all = new ArrayList<>(List.of(sources));
-        all.add(new CommandMetrics(directory));
-        return StatusPage.open(
-                port, metrics, new StatusPage.Content(spec.qualifiedName(), directory, all, details, gateway));
+        return StatusPage.open(port, metrics, new StatusPage.Content(spec.qualifiedName(), sources, details, gateway));
     }
 }

@@ -8,7 +8,6 @@ import com.sun.net.httpserver.HttpServer;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
-import io.venation.metrics.Metric;
 import io.venation.metrics.Metrics;
 import io.venation.metrics.PrometheusMetrics;
 import java.io.ByteArrayOutputStream;
@@ -19,7 +18,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,7 +33,7 @@ import java.util.function.Supplier;
  * requests for other host names, because a foreign page could otherwise read the status under a name that leads to this machine
  * (DNS rebinding). A second server can offer {@code /metrics} alone at any address.
  */
-final class StatusPage implements AutoCloseable {
+public final class StatusPage implements AutoCloseable {
     static final int DEFAULT_PORT = 40_980;
 
     private static final int OK = 200;
@@ -55,17 +53,19 @@ final class StatusPage implements AutoCloseable {
      * Contains what a page shows.
      *
      * @param command   that runs, for example {@code venation link source}.
-     * @param directory that it writes or serves.
      * @param sources   of its metrics.
-     * @param details   returns more fields for the JSON.
+     * @param details   returns the other fields of the {@link StatusJson}.
      * @param gateway   serves stored files, or null.
      */
     record Content(
-            String command,
-            Path directory,
-            List<Metrics.Source> sources,
-            Supplier<Map<String, Object>> details,
-            Gateway gateway) {}
+            String command, List<Metrics.Source> sources, Supplier<Map<String, Object>> details, Gateway gateway) {
+        /** Returns the content for a command that has only metrics, and writes or serves a directory. */
+        static Content of(final String command, final Path directory, final Metrics.Source... sources) {
+            final List<Metrics.Source> all = new ArrayList<>(List.of(sources));
+            all.add(new CommandMetrics(directory));
+            return new Content(command, all, () -> Map.of("directory", directory.toString()), null);
+        }
+    }
 
     private final Content content;
     private final Metrics metrics;
@@ -76,6 +76,12 @@ final class StatusPage implements AutoCloseable {
     private StatusPage(final Content content) {
         this.content = content;
         metrics = new Metrics(content.sources());
+    }
+
+    /** Opens the page of a command on the default port, or on any other. */
+    public static StatusPage open(final String command, final Path directory, final Metrics.Source source)
+            throws IOException {
+        return open(DEFAULT_PORT, null, Content.of(command, directory, source));
     }
 
     /**
@@ -153,7 +159,8 @@ final class StatusPage implements AutoCloseable {
         servers.add(server);
     }
 
-    String address() {
+    /** Returns the URL of the page. */
+    public String address() {
         return "http://127.0.0.1:" + port + "/";
     }
 
@@ -212,31 +219,8 @@ final class StatusPage implements AutoCloseable {
     }
 
     private String status() {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("command", content.command());
-        fields.put("directory", content.directory().toString());
-        final Map<String, Object> byName = new LinkedHashMap<>();
-        metrics.read().values().forEach((metric, values) -> byName.put(metric.exportedName(), fields(metric, values)));
-        fields.put("metrics", byName);
-        fields.putAll(content.details().get());
-        return Json.of(fields);
-    }
-
-    private static Map<String, Object> fields(final Metric metric, final Map<Map<String, String>, Double> values) {
-        final List<Object> samples = new ArrayList<>();
-        values.forEach((labels, value) -> {
-            final Map<String, Object> sample = new LinkedHashMap<>();
-            sample.put("labels", labels);
-            sample.put("value", value == value.longValue() ? (Number) value.longValue() : (Number) value);
-            samples.add(sample);
-        });
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("title", metric.title());
-        fields.put("help", metric.help());
-        fields.put("type", metric.isCounter() ? "counter" : "gauge");
-        fields.put("unit", metric.unit().name().toLowerCase(Locale.ROOT));
-        fields.put("samples", samples);
-        return fields;
+        return StatusJson.of(
+                content.command(), metrics.read(), content.details().get());
     }
 
     private static void send(final HttpExchange exchange, final int code, final String text) throws IOException {

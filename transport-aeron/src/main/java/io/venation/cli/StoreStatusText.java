@@ -42,7 +42,7 @@ final class StoreStatusText {
         fields.put("warnings", warnings(status));
         fields.put("copies", store.map().copies());
         fields.put("frames", frameCount);
-        fields.put("incompleteFrames", incompleteCount);
+        fields.put("incomplete_frames", incompleteCount);
         final List<List<List<Integer>>> slots = slots(store.map());
         final List<Object> shards = new ArrayList<>();
         for (int i = 0; i < store.shards().size(); i++) {
@@ -61,7 +61,7 @@ final class StoreStatusText {
         final Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("slots", slots);
         fields.put("frames", status.frameCount() == ShardStatus.UNKNOWN ? null : status.frameCount());
-        fields.put("incompleteFrames", status.incompleteCount());
+        fields.put("incomplete_frames", status.incompleteCount());
         fields.put("running", status.runningCount());
         fields.put("writable", status.isWritable());
         fields.put("holders", shard.holders().stream().map(NodeStatusText::name).toList());
@@ -71,7 +71,7 @@ final class StoreStatusText {
             fields.put("reason", status.reason().name().toLowerCase(Locale.ROOT).replace('_', ' '));
         }
         if (lossMs != null) {
-            fields.put("lossTime", time(lossMs));
+            fields.put("loss_time", time(lossMs));
         }
         return fields;
     }

@@ -41,7 +41,10 @@ final class TopScreen {
                     }
                 }
             }
-            return new Status(json.get("command") + " " + json.get("directory"), values, peerMetrics);
+            final Object subject = json.get("node") instanceof final String node
+                    ? NodeStatusText.shorten(node)
+                    : json.get("directory");
+            return new Status(json.get("command") + " " + subject, values, peerMetrics);
         }
 
         double value(final Metric metric, final String label) {

@@ -1,5 +1,6 @@
 package io.venation.host;
 
+import io.venation.aeron.CounterMetrics;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
 import io.venation.aeron.WorkSignal;
@@ -21,14 +22,18 @@ import io.venation.ledger.LedgerClient;
 import io.venation.ledger.LedgerCodec;
 import io.venation.ledger.LedgerDefinition;
 import io.venation.ledger.LedgerNode;
+import io.venation.ledger.LedgerProtocol;
 import io.venation.ledger.LedgerState;
 import io.venation.ledger.Outcome;
 import io.venation.ledger.StateMachine;
 import io.venation.ledger.StateProof;
 import io.venation.ledger.TransactionMap;
+import io.venation.metrics.Metric;
+import io.venation.metrics.Samples;
 import io.venation.node.Certificate;
 import io.venation.node.Message;
 import io.venation.node.Signer;
+import io.venation.overlay.Member;
 import io.venation.receipt.Digest;
 import io.venation.security.DatagramKeys;
 import io.venation.security.NodeId;
@@ -41,6 +46,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -48,6 +54,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -87,6 +94,9 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
 
     private static final long IDLE_MS = 100;
     private static final long KEEP_MS = 1_000;
+
+    /** If a running node has been silent for this time, this node is no longer one of its neighbours. */
+    private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** The parts of a node that all its ledgers use. */
     private record Shared(
@@ -154,6 +164,11 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
     private volatile boolean isClosed;
     /** See {@link #leader}. */
     private volatile Digest leader;
+    /** Of the latest certified state, and of the latest one that this node can read. */
+    private volatile long height;
+
+    private volatile long localHeight;
+
     /** See {@link #plannedChanges}. */
     private volatile List<PlannedChange> changes = List.of();
     /** Only the thread of the ledger uses this field and the next ones. */
@@ -222,7 +237,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
                 () -> Stream.concat(clusters.others().stream(), shared.neighbours.get().stream())
                         .distinct()
                         .toList(); // the members have new frames first
-        frames = new LedgerFrames(output, thread, () -> store, sources);
+        frames = new LedgerFrames(output, thread, () -> store, sources, shared.peers.counters());
         messages = new LedgerMessages(thread, frames, plan, consensus, () -> node);
     }
 
@@ -445,6 +460,8 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         final boolean isConnected = clusters.poll();
         final Epoch latest = node.history().latest();
         leader = latest.trust() == Epoch.Trust.MEMBERS ? clusters.leader(latest) : consensus.leader(latest);
+        localHeight = node.localState() == null ? 0 : node.localState().height();
+        height = node.state() == null ? 0 : node.state().height();
         while (!submitted.isEmpty() && submitted.peek().pass()) {
             submitted.remove();
         }
@@ -471,6 +488,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
             throw new IllegalArgumentException("length=" + length + " not in 0.." + COMMAND_LIMIT);
         }
         if (waitingCount.get() == LedgerClient.COMMAND_COUNT_LIMIT) {
+            shared.peers.counters().backPressure.increment();
             return BACK_PRESSURED;
         }
         waitingCount.incrementAndGet();
@@ -713,6 +731,33 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         thread.run(() -> then.accept(node.localState() == null ? List.of() : Beacon.of(store, node.localState())));
     }
 
+    /**
+     * Adds the metrics of this ledger and of the media driver. Does not wait for the thread of the ledger.
+     *
+     * @param members all known nodes.
+     */
+    void addTo(final Samples samples, final List<Member> members) {
+        final long known = height;
+        samples.add(Metric.LEDGER_HEIGHT_TOTAL, known);
+        samples.add(Metric.LEDGER_UNCOPIED_HEIGHTS, Math.max(0, known - localHeight));
+        samples.add(Metric.LEDGER_WAITING_COMMANDS, waitingCount.get());
+        final Map<String, Long> lags = new HashMap<>(); // a node can claim the address of another one
+        for (final Member member : members) {
+            final LedgerProtocol.Report report = node.report(member.node());
+            if (report != null
+                    && member.state() != Member.State.REMOVED
+                    && (member.state() != Member.State.ALIVE || clock.nanoTime() - report.timeNs() < REPORT_NS)) {
+                lags.merge(member.address(), known - Math.clamp(report.height(), 0, known), Math::max);
+            }
+        }
+        lags.forEach((address, lag) -> samples.add(Metric.LEDGER_LAG_HEIGHTS, Map.of(Samples.PEER, address), lag));
+        synchronized (shared) {
+            if (!isClosed) {
+                new CounterMetrics(shared.driver.aeron()).addTo(samples);
+            }
+        }
+    }
+
     /** Returns the receiver of messages from other nodes. */
     LedgerMessages messages() {
         return messages;
@@ -733,7 +778,9 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         });
         CloseHelper.quietCloseAll(host, consensusHost, thread, frames, site);
         if (site.streams().equals(ClusterStreams.MAIN)) {
-            shared.driver.close();
+            synchronized (shared) { // addTo reads the memory of the driver
+                shared.driver.close();
+            }
         }
     }
 }

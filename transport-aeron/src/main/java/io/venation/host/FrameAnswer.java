@@ -115,12 +115,17 @@ record FrameAnswer(Digest digest, byte[] frame) {
         }
     }
 
+    /** Returns whether a message contains the frames of its digests. Otherwise the sender does not have them. */
+    static boolean hasFrames(final int digestCount, final int length) {
+        return length - framesOffset(digestCount) == digestCount * LatticeFrame.LENGTH;
+    }
+
     /** Decodes a message. A frame that does not have its digest counts as missing. Any thread. */
     static List<FrameAnswer> verified(final DirectBuffer message, final int length) {
         final List<Digest> digests = digests(message, length);
         final int framesOffset = framesOffset(digests.size());
         final List<byte[]> frames = new ArrayList<>();
-        if (length - framesOffset == digests.size() * LatticeFrame.LENGTH) {
+        if (hasFrames(digests.size(), length)) {
             for (int i = 0; i < digests.size(); i++) {
                 frames.add(new byte[LatticeFrame.LENGTH]);
                 message.getBytes(framesOffset + i * LatticeFrame.LENGTH, frames.getLast());

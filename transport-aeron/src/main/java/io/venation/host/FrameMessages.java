@@ -81,6 +81,8 @@ class FrameMessages {
         private void sendAll() {
             for (List<FrameAnswer> next = take(); !next.isEmpty(); next = take()) {
                 FrameAnswer.send(output, next);
+                counters.sentFrames.add(
+                        next.stream().filter(answer -> answer.frame() != null).count());
                 room.release(next.size());
             }
         }
@@ -90,6 +92,7 @@ class FrameMessages {
     private final NodeThread thread;
     private final FrameTransfers transfers;
     private final FrameUploads uploads;
+    private final NodeCounters counters;
     private final Inbox inbox;
     private final StoreCodec codec = new StoreCodec();
     /** By user: space for more answers. */
@@ -107,12 +110,15 @@ class FrameMessages {
      * @param thread    of the store.
      * @param transfers receives frames from other nodes.
      * @param uploads   receives frames from users.
+     * @param counters  of the node.
      */
     FrameMessages(
             final NetworkStore store,
             final NodeThread thread,
             final FrameTransfers transfers,
-            final FrameUploads uploads) {
+            final FrameUploads uploads,
+            final NodeCounters counters) {
+        this.counters = counters;
         this.store = store;
         this.thread = thread;
         this.transfers = transfers;
@@ -221,6 +227,9 @@ class FrameMessages {
     /** Receives frames that this node has requested. */
     private void receive(
             final Digest from, final MessageOutput output, final List<FrameAnswer> answers, final int length) {
+        if (FrameAnswer.hasFrames(answers.size(), length)) {
+            answers.forEach(answer -> counters.onFrame(answer.frame() != null));
+        }
         final Runnable action = () -> {
             for (final FrameAnswer answer : answers) {
                 transfers.onFrame(from, answer.digest(), answer.frame());

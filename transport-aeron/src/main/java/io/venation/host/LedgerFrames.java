@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 final class LedgerFrames implements AutoCloseable {
     private final BiConsumer<Digest, byte[]> output;
     private final NodeThread thread;
+    private final NodeCounters counters;
     private final Supplier<FrameSource> store;
     /** For reads. Its lock lets one thread after the other wait. */
     private final PeerFrames read;
@@ -30,17 +31,20 @@ final class LedgerFrames implements AutoCloseable {
      * @param thread  of the ledger.
      * @param store   returns the store of the ledger. Only the thread of the ledger uses it.
      * @param sources returns the nodes that may have frames, the best one first.
+     * @param counters of the node.
      */
     LedgerFrames(
             final BiConsumer<Digest, byte[]> output,
             final NodeThread thread,
             final Supplier<FrameSource> store,
-            final Supplier<List<Digest>> sources) {
+            final Supplier<List<Digest>> sources,
+            final NodeCounters counters) {
+        this.counters = counters;
         this.output = output;
         this.thread = thread;
         this.store = store;
-        read = new PeerFrames(sources, output);
-        copied = new PeerFrames(sources, output);
+        read = new PeerFrames(sources, output, counters);
+        copied = new PeerFrames(sources, output, counters);
         source = new RequestedFrames(copied);
     }
 
@@ -95,6 +99,7 @@ final class LedgerFrames implements AutoCloseable {
                 final long address = store.get().get(digest.address());
                 final byte[] frame = new byte[address == FrameSource.NOT_FOUND ? 0 : LatticeFrame.LENGTH];
                 OffHeap.get(address, frame, 0, frame.length);
+                counters.sentFrames.add(frame.length / LatticeFrame.LENGTH);
                 final int start = offset;
                 output.accept(
                         to,

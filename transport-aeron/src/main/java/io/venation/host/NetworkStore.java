@@ -129,7 +129,7 @@ final class NetworkStore implements FrameHost, StoreAccess {
         reports = new DiskReports(thread, peers::send);
         checks = new FrameChecks(thread, peers::send);
         uploads = new FrameUploads(thread, () -> node);
-        messages = new FrameMessages(this, thread, transfers, uploads);
+        messages = new FrameMessages(this, thread, transfers, uploads, peers.counters());
         host = new ProtocolHost(
                 new ProtocolHost.Node(
                         self,

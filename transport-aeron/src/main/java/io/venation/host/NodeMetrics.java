@@ -25,7 +25,13 @@ public record NodeMetrics(VenationNode node) implements Metrics.Source {
 
     @Override
     public void addTo(final Samples samples) {
-        final NodeStatus status = status();
+        samples.addAll(of(status()));
+    }
+
+    /** Returns the metrics that a status contains. */
+    public static Samples of(final NodeStatus status) {
+        final Samples samples = new Samples();
+        samples.addAll(status.counters());
         for (final Member.State state : Member.State.values()) {
             samples.add(
                     Metric.NODES,
@@ -45,7 +51,7 @@ public record NodeMetrics(VenationNode node) implements Metrics.Source {
         roundTripsNs.forEach(
                 (address, ns) -> samples.add(Metric.ROUND_TRIP_SECONDS, Map.of(Samples.PEER, address), ns / 1e9));
         final StoreStatus store = status.stored();
-        if (store != null && store.map() != null) {
+        if (store != null) {
             samples.add(Metric.STORE_FRAMES, store.frameCount());
             samples.add(Metric.STORE_COPIED_FRAMES_TOTAL, store.receivedCount());
             for (final ShardStatus shard : store.shards()) {
@@ -53,5 +59,6 @@ public record NodeMetrics(VenationNode node) implements Metrics.Source {
                 samples.add(Metric.STORE_UNWRITABLE_SHARDS, shard.isWritable() ? 0 : 1);
             }
         }
+        return samples;
     }
 }

@@ -1,5 +1,6 @@
 package io.venation.host;
 
+import io.venation.metrics.Samples;
 import io.venation.overlay.Member;
 import io.venation.receipt.Digest;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.Map;
  * @param access     guests of this node, or its own visit as a guest, in one line; null if it has none and is none.
  * @param stored     store of the network; null if the node does not use it.
  * @param messages   the latest broadcasts, the last one first.
+ * @param counters   the metrics of its connections and of the main ledger.
  */
 public record NodeStatus(
         Digest network,
@@ -35,7 +37,8 @@ public record NodeStatus(
         Digest leader,
         String access,
         StoreStatus stored,
-        List<Received> messages) {
+        List<Received> messages,
+        Samples counters) {
     /**
      * A broadcast that the node has received.
      *

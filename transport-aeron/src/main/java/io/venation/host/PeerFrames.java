@@ -41,6 +41,7 @@ final class PeerFrames implements FrameSource {
 
     private final Supplier<List<Digest>> nodes;
     private final BiConsumer<Digest, byte[]> output;
+    private final NodeCounters counters;
     /** If there is no space, answers are lost. So no node can fill the memory. */
     private final BlockingQueue<Answer> answers = new ArrayBlockingQueue<>(2 * REQUEST_LIMIT);
     /** By node that did not answer the last time: when. */
@@ -58,8 +59,11 @@ final class PeerFrames implements FrameSource {
      *
      * @param nodes  returns the nodes that may have the frames, the best one first.
      * @param output sends a message to a node.
+     * @param counters of the node.
      */
-    PeerFrames(final Supplier<List<Digest>> nodes, final BiConsumer<Digest, byte[]> output) {
+    PeerFrames(
+            final Supplier<List<Digest>> nodes, final BiConsumer<Digest, byte[]> output, final NodeCounters counters) {
+        this.counters = counters;
         this.nodes = nodes;
         this.output = output;
     }
@@ -67,7 +71,11 @@ final class PeerFrames implements FrameSource {
     /** Receives an answer. Ignores it if this node has not asked the sender. A damaged frame counts as missing. */
     void onFrame(final Digest from, final Digest digest, final byte... frame) {
         if (from.equals(asked) && waiting.contains(digest)) {
-            answers.offer(new Answer(digest, Digest.of(frame).equals(digest) ? frame : MISSING));
+            final boolean isValid = Digest.of(frame).equals(digest);
+            if (frame.length > 0) {
+                counters.onFrame(isValid);
+            }
+            answers.offer(new Answer(digest, isValid ? frame : MISSING));
         }
     }
 

@@ -114,12 +114,16 @@ final class Peers implements AutoCloseable {
 
         @Override
         public void onOpen(final MessageOutput newOutput) {
-            output = newOutput;
+            output = message -> {
+                newOutput.send(message);
+                counters.sentBytes.add(message.length);
+            };
             peer.onOpen(this);
         }
 
         @Override
         public void onMessage(final DirectBuffer message, final int length) throws IOException {
+            counters.receivedBytes.add(length);
             final Runnable action = input.decode(node, output, message, length);
             if (!Requests.isRequest(message)) {
                 if (wasStranger && isMember.test(node)) { // for example, this node was starting
@@ -206,7 +210,9 @@ final class Peers implements AutoCloseable {
         }
 
         private synchronized void send(final byte[] message) {
-            if (queuedLength + message.length <= QUEUE_LIMIT && (current != null || ensureOwn())) {
+            if (queuedLength + message.length > QUEUE_LIMIT) {
+                counters.backPressure.increment();
+            } else if (current != null || ensureOwn()) {
                 usedNs = clock.nanoTime();
                 queue.add(message);
                 queuedLength += message.length;
@@ -312,6 +318,7 @@ final class Peers implements AutoCloseable {
     private final NanoClock clock;
     private final Map<Digest, Peer> peers = new ConcurrentHashMap<>();
     private final AtomicInteger clientCount = new AtomicInteger();
+    private final NodeCounters counters = new NodeCounters();
     private volatile boolean isClosed;
 
     /**
@@ -389,6 +396,11 @@ final class Peers implements AutoCloseable {
     /** Keeps a connection to a node for datagrams. Call this method once a second. */
     void keep(final Digest node) {
         peer(node).keep();
+    }
+
+    /** Returns the counters of all connections. */
+    NodeCounters counters() {
+        return counters;
     }
 
     /** Returns why there is no connection to a node, or null if there is no problem. */

@@ -8,6 +8,7 @@ import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerDefinition;
 import io.venation.ledger.LedgerState;
 import io.venation.ledger.StateMachine;
+import io.venation.metrics.Samples;
 import io.venation.node.Message;
 import io.venation.node.Payload;
 import io.venation.node.Signature;
@@ -553,6 +554,11 @@ public final class VenationNode implements AutoCloseable {
                 problems.put(member.node(), problem);
             }
         }
+        final Samples counters = new Samples();
+        peers.counters().addTo(counters);
+        if (ledger != null) {
+            ledger.addTo(counters, all);
+        }
         return new NodeStatus(
                 network,
                 id,
@@ -566,7 +572,8 @@ public final class VenationNode implements AutoCloseable {
                 selected == null ? null : selected.leader(),
                 visitor != null ? visitor.status() : admission == null ? null : admission.status(),
                 stored,
-                List.copyOf(recent));
+                List.copyOf(recent),
+                counters);
     }
 
     /** Broadcasts on the thread of the node. */

@@ -4,15 +4,17 @@ import java.util.Locale;
 
 /** Defines each metric. A name that ends with {@code _total} belongs to a counter, which never falls while its process runs. */
 public enum Metric {
-    SENT_FRAMES_TOTAL("sent frames", "Frames that streams have sealed or passed on."),
+    SENT_FRAMES_TOTAL("sent frames", "Frames that streams have sealed or passed on, or that a node has sent."),
     SENT_BYTES_TOTAL("sent payload", "Payload of the sent frames."),
-    BACK_PRESSURE_TOTAL("back-pressure", "Attempts to send that had to wait for the line or the receiver."),
-    VERIFIED_FRAMES_TOTAL("verified frames", "Received frames that matched their receipts."),
+    BACK_PRESSURE_TOTAL("back-pressure", "Attempts to send that have met a full stream or queue."),
+    VERIFIED_FRAMES_TOTAL("verified frames", "Received frames that matched their receipts or digests."),
     VERIFIED_BYTES_TOTAL("verified payload", "Payload of the verified frames."),
     UNVERIFIED_FRAMES_TOTAL("unverified frames", "Frames that an application has received without verification."),
     REJECTED_FRAMES_TOTAL("rejected frames", "Received frames that failed a check, by reason."),
     UDP_SENT_BYTES_TOTAL("sent by UDP", "Bytes that Aeron counts as sent."),
     UDP_RECEIVED_BYTES_TOTAL("received by UDP", "Bytes that Aeron counts as received."),
+    TLS_SENT_BYTES_TOTAL("sent by TLS", "Messages that a node has sent to other nodes and to users."),
+    TLS_RECEIVED_BYTES_TOTAL("received by TLS", "Messages that a node has received from them."),
     REFUSED_DATAGRAMS_TOTAL("refused datagrams", "Datagrams that were forged, repeated or invalid for Aeron."),
     DRIVER_ERRORS_TOTAL("errors of the driver", "Errors that the media driver has counted."),
     TERM_BYTES("shared memory", "Memory of the media driver, mostly for the terms of streams."),
@@ -30,6 +32,10 @@ public enum Metric {
 
     NODES("nodes", "Nodes of the network, by state."),
     LYING_NODES("lying nodes", "Nodes that have provably lied to members of the ledger."),
+    LEDGER_HEIGHT_TOTAL("height of the ledger", "Height of the latest certified state that this node knows."),
+    LEDGER_UNCOPIED_HEIGHTS("heights to copy", "Certified heights that this node knows, but cannot read yet."),
+    LEDGER_LAG_HEIGHTS("heights behind", "Certified heights that another node did not know at its last report."),
+    LEDGER_WAITING_COMMANDS("waiting commands", "Commands of this node that have no outcome yet."),
     STORE_FRAMES("stored frames", "Frames that this node stores for the network."),
     STORE_COPIED_FRAMES_TOTAL("copied frames", "Frames that this node has copied from others."),
     STORE_INCOMPLETE_FRAMES("frames with few copies", "Frames of the network that have too few copies."),

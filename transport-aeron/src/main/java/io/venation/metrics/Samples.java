@@ -10,9 +10,13 @@ public final class Samples {
     /** Label: name of another site, or address of another node. */
     public static final String PEER = "peer";
 
+    /** Label: the check that a frame has failed. */
+    public static final String REASON = "reason";
+
     private final Map<Metric, Map<Map<String, String>, Double>> values = new EnumMap<>(Metric.class);
 
-    Samples() {}
+    /** Creates an object without values. */
+    public Samples() {}
 
     /**
      * Adds a value without labels.
@@ -33,6 +37,15 @@ public final class Samples {
      */
     public void add(final Metric metric, final Map<String, String> labels, final double value) {
         values.computeIfAbsent(metric, ignored -> new LinkedHashMap<>()).merge(labels, value, Double::sum);
+    }
+
+    /**
+     * Adds all values of another object.
+     *
+     * @param other stays unchanged.
+     */
+    public void addAll(final Samples other) {
+        other.values.forEach((metric, all) -> all.forEach((labels, value) -> add(metric, labels, value)));
     }
 
     /**

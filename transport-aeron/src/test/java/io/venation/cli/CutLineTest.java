@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.venation.metrics.Metric;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +96,9 @@ final class CutLineTest {
 
     private static int durable(final String journal) throws Exception {
         final CommandRun status = CommandRun.of("link", "status", journal, "--json");
-        return status.exitCode() == 0 ? (int) JSON.std.mapFrom(status.out()).get("durable") : 0;
+        return status.exitCode() == 0
+                ? (int) StatusJson.sum(JSON.std.mapFrom(status.out()), Metric.LINK_DURABLE_FRAMES_TOTAL)
+                : 0;
     }
 
     @Test

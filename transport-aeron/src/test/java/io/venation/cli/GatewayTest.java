@@ -142,13 +142,12 @@ final class GatewayTest {
                         new NodeDirectory(directory, new KeyDirectory(NodeDirectory.keysIn(directory), new char[0])))
                 .listen(address)
                 .address(address)
-                .statusFormat(NodeStatusText::of));
+                .statusFormat(status -> NodeStatusText.of(status, new CommandMetrics(directory))));
         page = StatusPage.open(
                 StatusPage.DEFAULT_PORT,
                 null,
                 new StatusPage.Content(
                         "venation node start",
-                        directory,
                         List.of(new NodeMetrics(node)),
                         () -> NodeStatusText.fields(node.status().join()),
                         new Gateway(

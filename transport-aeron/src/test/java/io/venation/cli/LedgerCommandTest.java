@@ -72,7 +72,7 @@ final class LedgerCommandTest {
         final NodeContext context = new NodeContext(
                         new NodeDirectory(path(name), new KeyDirectory(NodeDirectory.keysIn(path(name)), new char[0])))
                 .listen(address)
-                .statusFormat(NodeStatusText::of)
+                .statusFormat(status -> NodeStatusText.of(status, samples -> {}))
                 .invitation(nodes.isEmpty() ? null : Invitation.parse(invite("a")));
         final VenationNode node = VenationNode.launch(hasLedger ? context.ledger(OrderedMap::new) : context);
         nodes.add(node);

@@ -14,6 +14,7 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
+import io.venation.metrics.Metric;
 import io.venation.receipt.ReceiptLayout;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
@@ -93,7 +94,7 @@ final class LinkCommandTest {
         assertEquals(0, inspected.exitCode(), inspected::toString);
         final Map<String, Object> status =
                 JSON.std.mapFrom(link("status", journal(), "--json").out());
-        assertEquals(next + 1, status.get("durable"));
+        assertEquals(next + 1, StatusJson.sum(status, Metric.LINK_DURABLE_FRAMES_TOTAL));
         assertTrue(
                 inspected.out().contains(next + 1 + " records, 0 bad, chain head " + status.get("chain_head")),
                 inspected::toString);
@@ -208,30 +209,18 @@ final class LinkCommandTest {
                                     "(?s).*site-b +streaming +1 +2 frames, 24.9 kB, \\d+ m?s +81.0 ms, 0.1 % lost, 96 of 101"
                                             + " Mbit/s\nsite-c +unreachable +0 +3 frames, 37.3 kB, \\d+ m?s +no answer since .*"),
                     status::toString);
-            final Map<?, ?> site = (Map<?, ?>) ((List<?>) JSON.std
-                            .mapFrom(link("status", journal(), "--json").out())
-                            .get("sites"))
-                    .getFirst();
+            final Map<String, Object> json =
+                    JSON.std.mapFrom(link("status", journal(), "--json").out());
+            final Map<?, ?> site = (Map<?, ?>) ((List<?>) json.get("sites")).getFirst();
+            assertEquals(List.of("site-b", 1), List.of(site.get("name"), site.get("durable")));
             Map.of(
-                            "name",
-                            "site-b",
-                            "state",
-                            "streaming",
-                            "durable",
-                            1,
-                            "behind_frames",
-                            2,
-                            "behind_bytes",
-                            24_896,
-                            "round_trip_ns",
-                            81_000_000,
-                            "loss_ppm",
-                            1_000,
-                            "bytes_per_second",
-                            12_000_000,
-                            "line_bytes_per_second",
-                            12_625_000)
-                    .forEach((name, value) -> assertEquals(value, site.get(name), name));
+                            Metric.LINK_CONNECTED, 1.0,
+                            Metric.LINK_LAG_FRAMES, 2.0 + 3.0,
+                            Metric.ROUND_TRIP_SECONDS, 0.081,
+                            Metric.LINK_LOSS_RATIO, 0.001,
+                            Metric.LINK_RATE_BYTES_PER_SECOND, 12_000_000.0,
+                            Metric.LINK_CAPACITY_BYTES_PER_SECOND, 12_625_000.0)
+                    .forEach((metric, value) -> assertEquals(value, StatusJson.sum(json, metric), metric.name()));
         }
     }
 

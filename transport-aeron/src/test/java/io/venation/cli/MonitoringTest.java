@@ -47,6 +47,7 @@ final class MonitoringTest {
             Map.entry("VenationDiskAlmostFull", List.of("venation_disk_free_bytes", "4096+0x30")),
             Map.entry("VenationNodesGone", List.of("state=\"gone\"", "1+0x30")),
             Map.entry("VenationNodeLied", List.of("venation_lying_nodes", "1+0x30")),
+            Map.entry("VenationLedgerWaits", List.of("venation_ledger_waiting_commands", "1+0x30")),
             Map.entry("VenationStoreLacksCopies", List.of("venation_store_incomplete_frames", "9+0x30")),
             Map.entry("VenationStoreCannotWrite", List.of("venation_store_unwritable_shards", "1+0x30")));
 
@@ -58,6 +59,7 @@ final class MonitoringTest {
     private static Path folder;
 
     private static String metricsAddress;
+    private static String nodeAddress;
 
     @BeforeAll
     @Timeout(300)
@@ -68,7 +70,20 @@ final class MonitoringTest {
         final Path file = Files.write(folder.resolve("file"), "x".repeat(30_000).getBytes(UTF_8));
         metricsAddress = FreePort.findAddress();
         run("", "store", "put", file + "", "--store", path("store"));
-        start("node", "node", "start", "--store", "--dir", path("node"), "--listen", "127.0.0.1:" + FreePort.find(5));
+        nodeAddress = "127.0.0.1:" + FreePort.find(5);
+        start("node", "node", "start", "--store", "--dir", path("node"), "--listen", nodeAddress);
+        final String invitation = run("", "node", "invite", "--dir", path("node")).strip();
+        start(
+                "follower",
+                "node",
+                "start",
+                "--ledger",
+                "--dir",
+                path("follower"),
+                "--listen",
+                "127.0.0.1:" + FreePort.find(5),
+                "--join",
+                invitation);
         start("receive", "receive", "--listen", receiver, "--into", path("inbox"), "--metrics", metricsAddress);
         start("serve", "store", "serve", "--listen", served, "--store", path("store"));
         start("source", "link", "source", path("a"), "--listen", source);
@@ -76,10 +91,12 @@ final class MonitoringTest {
         run("", "send", file + "", "--to", receiver);
         run("", "snapshot", "sync", served, path("replica"));
         run("order 1\n", "link", "write", path("a"), "--acknowledge", "replicated=1");
-        scrape("node", "venation_store_unwritable_shards 0.0");
-        scrape("receive", "venation_sessions_total{result=\"ok\"} 1.0");
-        scrape("serve", "venation_sessions_total{result=\"ok\"} 1.0");
-        scrape("source", "venation_link_capacity_bytes_per_second{");
+        atNode("ledger", "put", "colour", "green");
+        scrape("follower", "venation_verified_frames_total [1-9]");
+        scrape("node", "venation_ledger_lag_heights(?s:.*)venation_store_unwritable_shards 0.0");
+        scrape("receive", "venation_sessions_total\\{result=\"ok\"} 1.0");
+        scrape("serve", "venation_sessions_total\\{result=\"ok\"} 1.0");
+        scrape("source", "venation_link_capacity_bytes_per_second\\{");
         scrape("sink", "venation_link_durable_frames_total 1.0");
     }
 
@@ -106,6 +123,13 @@ final class MonitoringTest {
         return run.out();
     }
 
+    private static String atNode(final String... words) {
+        return run(
+                "",
+                Stream.concat(Stream.of(words), Stream.of("--at", nodeAddress, "--dir", path("node")))
+                        .toArray(String[]::new));
+    }
+
     private static String page(final String server) throws IOException {
         return SERVERS.get(server).err().replaceFirst("(?s).*Page: http://([^/]+)/.*", "$1");
     }
@@ -127,7 +151,7 @@ final class MonitoringTest {
     private static void scrape(final String server, final String awaited) throws Exception {
         SERVERS.get(server).waitFor(() -> {
             SCRAPES.put(server, body(get(page(server), "/metrics")));
-            return SCRAPES.get(server).contains("\n" + awaited);
+            return Pattern.compile("\n" + awaited).matcher(SCRAPES.get(server)).find();
         });
     }
 
@@ -144,7 +168,14 @@ final class MonitoringTest {
         assertLines(SCRAPES.get("serve"), "venation_sent_frames_total [1-9].*");
         assertLines(SCRAPES.get("source"), "venation_sent_frames_total 1.0", "venation_sent_bytes_total 8.0");
         assertLines(SCRAPES.get("sink"), "venation_verified_bytes_total 8.0");
-        assertLines(SCRAPES.get("node"), "venation_nodes\\{state=\"alive\"} 1.0");
+        assertLines(
+                SCRAPES.get("node"),
+                "venation_nodes\\{state=\"alive\"} 2.0",
+                "venation_sent_frames_total [1-9].*",
+                "venation_tls_sent_bytes_total [1-9].*",
+                "venation_tls_received_bytes_total [1-9].*",
+                "venation_term_bytes [1-9].*",
+                "venation_ledger_height_total [1-9].*");
     }
 
     @Test
@@ -157,7 +188,39 @@ final class MonitoringTest {
         }
         final Map<String, Object> status = Json.parse(run("", "top", "--at", page("node"), "--json", "--count", "1"));
         assertEquals(found(SCRAPES.get("node"), "# TYPE (\\w+)"), ((Map<?, ?>) status.get("metrics")).keySet());
-        assertEquals(1, NodeStatusText.nodes(status).size());
+        assertEquals(2, NodeStatusText.nodes(status).size());
+    }
+
+    /** Returns the names of the fields at all levels. */
+    private static Set<String> names(final String json) {
+        return found(json, "\"(\\w+)\": ?");
+    }
+
+    @Test
+    void shouldPrintTheJsonOfThePageInTheStatusCommands() throws IOException {
+        final Set<String> node = names(atNode("node", "status", "--json"));
+        assertEquals(names(body(get(page("node"), "/status"))), node);
+        final Set<String> link = names(run("", "link", "status", path("a"), "--json"));
+        assertTrue(link.containsAll(Set.of("venation_link_lag_frames", "chain_head")), link::toString);
+        assertTrue(names(body(get(page("source"), "/status"))).containsAll(link), link::toString);
+        Stream.concat(node.stream(), link.stream()).forEach(name -> assertTrue(name.matches("[a-z_]+"), name));
+    }
+
+    @Test
+    void shouldShowTheLagOfANodeThatIsGone() throws Exception {
+        SERVERS.get("follower").interrupt();
+        atNode("ledger", "put", "colour", "blue");
+        SERVERS.get("node")
+                .waitFor(() -> get(page("node"), "/metrics")
+                        .matches("(?s).*state=\"gone\"} 1.0\n.*_lag_heights\\{\\S+} [1-9].*"));
+        assertLines(
+                run("", "top", "--at", page("node"), "--count", "1"),
+                "venation node start \\S+…, running for .*",
+                "back-pressure +0 +0",
+                "rejected frames +0 +0",
+                "height of the ledger +\\d+ +[1-9]\\d*",
+                "peer .*heights behind",
+                "127.0.0.1:\\d+ .* [1-9]\\d*");
     }
 
     @Test

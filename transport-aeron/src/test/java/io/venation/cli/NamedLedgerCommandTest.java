@@ -66,7 +66,7 @@ final class NamedLedgerCommandTest {
         nodes.add(VenationNode.launch(
                 new NodeContext(new NodeDirectory(path, new KeyDirectory(NodeDirectory.keysIn(path), new char[0])))
                         .listen(address)
-                        .statusFormat(NodeStatusText::of)
+                        .statusFormat(status -> NodeStatusText.of(status, samples -> {}))
                         .invitation(
                                 nodes.isEmpty() || Files.exists(path)
                                         ? null

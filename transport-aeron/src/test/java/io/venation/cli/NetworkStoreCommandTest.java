@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
+import io.venation.metrics.Metric;
 import io.venation.security.KeyDirectory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -205,16 +206,16 @@ final class NetworkStoreCommandTest {
                 .openStream()) {
             status = JSON.std.mapFrom(body);
         }
-        final Object frames = status.get("frames");
+        final int frames = (int) StatusJson.sum(status, Metric.STORE_FRAMES);
         final Map<?, ?> store = (Map<?, ?>) status.get("store");
         assertEquals(frames, store.get("frames"));
-        assertEquals(frames, store.get("incompleteFrames"));
+        assertEquals(frames, store.get("incomplete_frames"));
         assertEquals(48, ((List<?>) store.get("shards")).size());
         final Map<?, ?> shard = (Map<?, ?>) ((List<?>) store.get("shards")).get(47);
         assertEquals(List.of(List.of(47 * 256, 12_287)), shard.get("slots"));
         assertEquals(List.of(status.get("node")), shard.get("holders"));
         final Map<?, ?> member = (Map<?, ?>) ((List<?>) status.get("nodes")).getFirst();
-        assertEquals((int) frames * 12_288, member.get("storedBytes"));
+        assertEquals(frames * 12_288, member.get("stored_bytes"));
         final String text = status();
         assertTrue(text.contains("\nstore: " + frames + " of " + frames + " frames are on fewer than 3 nodes\n"), text);
         assertTrue(text.contains("\nstore: only 1 node stores frames. For 3 copies, start others: "), text);

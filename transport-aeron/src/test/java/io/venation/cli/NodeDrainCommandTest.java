@@ -47,7 +47,7 @@ final class NodeDrainCommandTest {
                         new NodeDirectory(directory, new KeyDirectory(NodeDirectory.keysIn(directory), new char[0])))
                 .listen("127.0.0.1:" + FreePort.find(PORT_COUNT))
                 .invitation(invitation)
-                .statusFormat(NodeStatusText::of)
+                .statusFormat(status -> NodeStatusText.of(status, samples -> {}))
                 .store()
                 .onError(errors::add)));
     }

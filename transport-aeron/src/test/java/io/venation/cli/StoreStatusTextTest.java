@@ -10,6 +10,7 @@ import io.venation.cam.ShardStatus.Reason;
 import io.venation.host.DiskUsage;
 import io.venation.host.NodeStatus;
 import io.venation.host.StoreStatus;
+import io.venation.metrics.Samples;
 import io.venation.node.Signature;
 import io.venation.overlay.Member;
 import io.venation.receipt.Digest;
@@ -70,7 +71,8 @@ final class StoreStatusTextTest {
                         losses,
                         drained,
                         600_000),
-                List.of()));
+                List.of(),
+                new Samples()));
     }
 
     private void assertText(final String summary, final String... warnings) {
@@ -140,6 +142,6 @@ final class StoreStatusTextTest {
                         + " Find the files: venation store verify --store HOST:PORT. If all are there, end this"
                         + " warning: venation store sweep --store HOST:PORT");
         final Map<?, ?> shard = (Map<?, ?>) ((List<?>) format().get("shards")).get(6);
-        assertEquals("1970-01-01T00:00:01Z", shard.get("lossTime"));
+        assertEquals("1970-01-01T00:00:01Z", shard.get("loss_time"));
     }
 }

@@ -7,11 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.cam.StoreNode;
 import io.venation.frame.LatticeFrame;
+import io.venation.metrics.Metric;
+import io.venation.metrics.Samples;
 import io.venation.receipt.Digest;
 import io.venation.security.MessageOutput;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +30,7 @@ final class FrameAnswerTest {
     private final Random random = new Random(1);
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
     private final NodeThread thread = new NodeThread("frames", () -> {}, errors::add);
+    private final NodeCounters counters = new NodeCounters();
     private final FrameTransfers transfers = new FrameTransfers(thread, (node, message) -> {});
 
     /** Its node knows no sweep yet, so it begins no put. */
@@ -120,20 +124,31 @@ final class FrameAnswerTest {
         return cached.join();
     }
 
+    static List<Double> verifiedAndRejected(final NodeCounters counters) {
+        final Samples samples = new Samples();
+        counters.addTo(samples);
+        return List.of(
+                samples.values().get(Metric.VERIFIED_FRAMES_TOTAL).get(Map.of()),
+                samples.values().get(Metric.REJECTED_FRAMES_TOTAL).get(Map.of(Samples.REASON, "digest")));
+    }
+
     @Test
     void shouldCacheARightFrame() {
-        assertArrayEquals(right.frame(), cachedAfter(right, new FrameMessages(null, thread, transfers, uploads)));
+        assertArrayEquals(
+                right.frame(), cachedAfter(right, new FrameMessages(null, thread, transfers, uploads, counters)));
+        assertEquals(List.of(1.0, 0.0), verifiedAndRejected(counters));
     }
 
     @Test
     void shouldNotCacheAWrongFrame() {
-        assertNull(cachedAfter(wrong, new FrameMessages(null, thread, transfers, uploads)));
+        assertNull(cachedAfter(wrong, new FrameMessages(null, thread, transfers, uploads, counters)));
+        assertEquals(List.of(0.0, 1.0), verifiedAndRejected(counters));
     }
 
     /** Plants a bug, which the test above would find. The simulator cannot, because its frames are only digests. */
     @Test
     void shouldFindAFrameThatIsCachedBeforeItsVerification() {
-        final FrameMessages faulty = new FrameMessages(null, thread, transfers, uploads) {
+        final FrameMessages faulty = new FrameMessages(null, thread, transfers, uploads, counters) {
             @Override
             List<FrameAnswer> frames(final DirectBuffer message, final int length) {
                 final byte[] frame = new byte[LatticeFrame.LENGTH];

@@ -21,7 +21,9 @@ final class PeerFramesTest {
     private final Digest digest = Digest.of(frame);
     private final List<Digest> asked = new ArrayList<>();
     private boolean isFirstSilent;
-    private final PeerFrames frames = new PeerFrames(() -> List.of(FIRST, SECOND), (node, request) -> answer(node));
+    private final NodeCounters counters = new NodeCounters();
+    private final PeerFrames frames =
+            new PeerFrames(() -> List.of(FIRST, SECOND), (node, request) -> answer(node), counters);
 
     private void answer(final Digest node) {
         asked.add(node);
@@ -49,6 +51,7 @@ final class PeerFramesTest {
     void shouldAskTheNextNodeIfAFrameIsDamaged() {
         fetch();
         assertEquals(List.of(FIRST, SECOND), asked);
+        assertEquals(List.of(1.0, 1.0), FrameAnswerTest.verifiedAndRejected(counters));
     }
 
     /** Each request to a silent node takes seconds, and the state can need many requests. */

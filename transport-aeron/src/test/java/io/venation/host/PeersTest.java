@@ -178,6 +178,14 @@ class PeersTest {
     }
 
     @Test
+    void shouldCountAMessageThatMeetsAFullQueue() throws Exception {
+        peers.send(other, new byte[2 << 20]);
+        peers.send(other, message(1));
+        assertReceives(1);
+        assertEquals(1, peers.counters().backPressure.sum());
+    }
+
+    @Test
     void shouldTellWhyThereIsNoConnection() throws Exception {
         listener.close();
         peers.send(other, message(1));
