@@ -94,7 +94,13 @@ public final class DoctorCommand implements VenationCommand {
         final String name = line.substring(0, colon);
         final String evidence = line.substring(colon + 2);
         return name.equals("kernel native") && evidence.startsWith("not available")
-                ? Finding.warning(name, evidence, "It is the fastest. Install gcc or clang, and build again.", null)
+                ? Finding.warning(
+                        name,
+                        evidence,
+                        "It is the fastest. Install make and gcc or clang, and build again.",
+                        evidence.contains("C compiler")
+                                ? "sudo apt install make gcc # on Debian; then: mvn package -DskipTests"
+                                : null)
                 : Finding.ok(name, evidence);
     }
 

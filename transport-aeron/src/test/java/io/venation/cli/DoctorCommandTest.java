@@ -53,6 +53,9 @@ final class DoctorCommandTest {
                 Severity.WARN,
                 DoctorCommand.kernel("kernel native: not available: no compiler")
                         .severity());
+        assertTrue(DoctorCommand.kernel("kernel native: not available: Rebuild it with a C compiler")
+                .command()
+                .contains("install make gcc"));
         assertEquals(Finding.ok("kernel native", "avx2, in use"), DoctorCommand.kernel("kernel native: avx2, in use"));
     }
 

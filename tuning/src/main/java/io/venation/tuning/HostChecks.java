@@ -67,8 +67,12 @@ public final class HostChecks {
                 "Sender, driver and receiver take turns on one core. "
                         + (allowed.equals(online)
                                 ? "Give the machine or the container two or more."
-                                : "Start the command with: taskset -c " + online.orElse("0-1")),
-                null);
+                                : "Allow more for the process that starts the commands."),
+                allowed.equals(online)
+                        ? null
+                        : files.find("/proc/self/status", "^PPid:\\s*([1-9]\\d*)")
+                                .map(parent -> "taskset -cp " + online.orElse("0-1") + " " + parent)
+                                .orElse(null));
     }
 
     private Finding governor() {
@@ -89,6 +93,7 @@ public final class HostChecks {
     /** Finds the lowest quota in the control group of this process and its parents. */
     private Finding cpuLimit() {
         String evidence = "none";
+        String command = null;
         double lowest = Double.MAX_VALUE;
         for (final String file : quotaFiles()) {
             final String text = files.text(file).orElse("")
@@ -100,6 +105,7 @@ public final class HostChecks {
                 if (cores < lowest) {
                     lowest = cores;
                     evidence = String.format(Locale.ROOT, "%.2f cores in %s", cores, file);
+                    command = writeLimit(file.endsWith("_us") ? "-1" : "max", file);
                 }
             }
         }
@@ -110,7 +116,7 @@ public final class HostChecks {
                         evidence,
                         "When the quota is used up, the system stops all threads for up to 100 ms. Assign cores instead:"
                                 + " --cpuset-cpus in place of --cpus, or AllowedCPUs= in place of CPUQuota=.",
-                        null);
+                        command);
     }
 
     private List<String> quotaFiles() {
@@ -140,7 +146,25 @@ public final class HostChecks {
                 evidence,
                 "A stream to another machine takes 96 MiB, and the system kills a process that exceeds the limit. Allow "
                         + size(MEMORY_WANTED_BYTES) + ": --memory=1g, or MemoryMax=1G.",
-                null);
+                memoryFiles().stream()
+                        .filter(file -> files.find(file, "^(\\d{1,18})$")
+                                .filter(limit -> Long.parseLong(limit) < MEMORY_WANTED_BYTES)
+                                .isPresent())
+                        .map(file -> writeLimit("1G", file))
+                        .reduce((child, parent) -> parent + "; " + child)
+                        .orElse(null));
+    }
+
+    private List<String> memoryFiles() {
+        final List<String> found = new ArrayList<>();
+        addParents(found, CGROUPS, "^0::(/.*)", "/memory.max");
+        addParents(found, CGROUPS + "/memory", "^\\d+:memory:(/.*)", "/memory.limit_in_bytes");
+        return found;
+    }
+
+    /** The name of a control group can contain any character. */
+    private static String writeLimit(final String value, final String file) {
+        return write(value, "'" + file.replace("'", "'\\''") + "'");
     }
 
     private Finding sharedMemory() {

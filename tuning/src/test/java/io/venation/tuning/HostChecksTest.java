@@ -71,11 +71,13 @@ final class HostChecksTest {
         write(HostFacts.GOVERNOR, "powersave");
         write(CLOCKS + "current_clocksource", "hpet");
         write(CLOCKS + "available_clocksource", "tsc-early hpet kvm-clock ");
-        write("/proc/self/status", "Name:\tjava\nCpus_allowed_list:\t3");
+        write("/proc/self/status", "Name:\tjava\nPPid:\t77\nCpus_allowed_list:\t3");
         write("/sys/devices/system/cpu/online", "0-7");
         write("/proc/self/cgroup", "0::/a/b");
         write("/sys/fs/cgroup/a/b/cpu.max", "400000 100000");
         write("/sys/fs/cgroup/a/cpu.max", "50000 100000");
+        write("/sys/fs/cgroup/a/b/memory.max", "209715200");
+        write("/sys/fs/cgroup/a/memory.max", "max");
         final Map<String, Finding> problems = problems(1, 200 * MIB, new SharedMemory(64 * MIB, 60 * MIB));
         assertEquals(
                 List.of(
@@ -89,14 +91,16 @@ final class HostChecksTest {
                 problems.values().stream().map(Finding::evidence).toList());
         assertEquals(
                 List.of(
+                        "taskset -cp 0-7 77",
                         "echo performance | sudo tee /sys/devices/system/cpu/cpu*/cpufreq/scaling_governor",
+                        "echo max | sudo tee '/sys/fs/cgroup/a/cpu.max'",
+                        "echo 1G | sudo tee '/sys/fs/cgroup/a/b/memory.max'",
                         "sudo mount -o remount,size=1088m /dev/shm",
                         "echo madvise | sudo tee " + HostFacts.HUGE_PAGES,
                         "echo kvm-clock | sudo tee " + CLOCKS + "current_clocksource"),
                 problems.values().stream()
                         .flatMap(finding -> Stream.ofNullable(finding.command()))
                         .toList());
-        assertTrue(problems.get("affinity").advice().endsWith("taskset -c 0-7"));
         assertEquals(Severity.ERROR, problems.get("memory").severity());
     }
 
@@ -109,6 +113,10 @@ final class HostChecksTest {
         final Map<String, Finding> problems = problems(2, 512 * MIB, null);
         assertEquals(Set.of("container CPU limit", "memory", "clock source"), problems.keySet());
         assertTrue(problems.get("container CPU limit").evidence().startsWith("1.50 cores"));
+        assertEquals(
+                "echo -1 | sudo tee '/sys/fs/cgroup/cpu/cpu.cfs_quota_us'",
+                problems.get("container CPU limit").command());
+        assertNull(problems.get("memory").command(), "the machine itself is small");
         assertEquals(Severity.WARN, problems.get("memory").severity());
         assertNull(problems.get("clock source").command());
     }
