@@ -21,6 +21,7 @@ import picocli.CommandLine.Spec;
             BenchUdpCommand.class,
             BenchRingCommand.class,
             BenchLatencyCommand.class,
+            BenchMonitoringCommand.class,
             BenchHandshakeCommand.class,
             BenchWorkCommand.class,
             BenchNodesCommand.class,

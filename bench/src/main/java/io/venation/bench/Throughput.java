@@ -111,7 +111,8 @@ final class Throughput {
         return figures;
     }
 
-    private record Window(long frames, long elapsedNs, long allocatedBytes) {
+    /** Contains one measurement. The processor time includes the time before the start. */
+    record Window(long frames, long elapsedNs, long allocatedBytes, long cpuNs) {
         double gbPerS() {
             return (double) frames * LatticeFrame.LENGTH / elapsedNs;
         }
@@ -122,7 +123,7 @@ final class Throughput {
     }
 
     /** Owns the sending and the receiving thread. Closing it waits for both, because they share the transports. */
-    private static final class Threads implements AutoCloseable {
+    static final class Threads implements AutoCloseable {
         private final ExecutorService sender = Executors.newSingleThreadExecutor();
         private final ExecutorService receiver = Executors.newSingleThreadExecutor();
 
@@ -139,7 +140,10 @@ final class Throughput {
                 sending.get(); // also after a failure, because the caller closes the transport
             }
             return new Window(
-                    received.frames, received.elapsedNs, sending.get().allocatedBytes + received.allocatedBytes);
+                    received.frames,
+                    received.elapsedNs,
+                    sending.get().allocatedBytes + received.allocatedBytes,
+                    sending.get().cpuNs + received.cpuNs);
         }
 
         @Override
@@ -153,6 +157,7 @@ final class Throughput {
     private static Window window(final IntSupplier work, final long startNs, final long durationNs) {
         final IdleStrategy idle =
                 new BackoffIdleStrategy(100, 20, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MICROSECONDS.toNanos(50));
+        final long cpuBeforeNs = THREADS.getCurrentThreadCpuTime();
         while (System.nanoTime() - startNs < 0) {
             idle.idle(work.getAsInt());
         }
@@ -166,6 +171,10 @@ final class Throughput {
             frames += count;
             elapsedNs = System.nanoTime() - beginNs;
         } while (elapsedNs < durationNs);
-        return new Window(frames, elapsedNs, THREADS.getCurrentThreadAllocatedBytes() - allocatedBefore);
+        return new Window(
+                frames,
+                elapsedNs,
+                THREADS.getCurrentThreadAllocatedBytes() - allocatedBefore,
+                THREADS.getCurrentThreadCpuTime() - cpuBeforeNs);
     }
 }
