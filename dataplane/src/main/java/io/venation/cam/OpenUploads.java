@@ -5,7 +5,6 @@ import io.venation.codec.cam.OpenUploadEncoder;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.OrderedMap;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,9 +36,7 @@ final class OpenUploads {
     }
 
     static Digest hash(final Digest secret) {
-        final byte[] bytes = new byte[ReceiptLayout.DIGEST_LENGTH];
-        secret.write(bytes, 0);
-        return Digest.of(bytes);
+        return Digest.of(secret.toBytes());
     }
 
     /** Returns the key of the upload to which a command belongs. */

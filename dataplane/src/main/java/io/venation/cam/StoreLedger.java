@@ -211,9 +211,7 @@ public class StoreLedger implements StateMachine {
     }
 
     static byte[] key(final char kind, final Digest digest) {
-        final byte[] bytes = new byte[DIGEST_LENGTH];
-        digest.write(bytes, 0);
-        return key(kind, bytes);
+        return key(kind, digest.toBytes());
     }
 
     static byte[] bytes(final long value) {

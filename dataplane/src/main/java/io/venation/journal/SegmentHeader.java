@@ -56,8 +56,7 @@ public record SegmentHeader(UUID streamId, Suite suite, int segmentFrames, long 
     /** Returns the encoded page, with position 0 and limit 4,096. */
     ByteBuffer page() {
         final ByteBuffer page = ByteBuffer.allocate(PAGE_LENGTH);
-        final byte[] head = new byte[ReceiptLayout.DIGEST_LENGTH];
-        chainHead.write(head, 0);
+        final byte[] head = chainHead.toBytes();
         final SegmentHeaderEncoder encoder = new SegmentHeaderEncoder()
                 .wrap(new UnsafeBuffer(page), 0)
                 .putMagic(MAGIC, 0, MAGIC.length)

@@ -67,8 +67,7 @@ final class Branch {
     /** Returns the changed keys that begin with a prefix, in ascending order by unsigned bytes. */
     List<byte[]> keys(final byte[] prefix) {
         return writesByKey.tailMap(prefix).keySet().stream()
-                .takeWhile(key ->
-                        key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length))
+                .takeWhile(key -> Bytes.startsWith(key, prefix))
                 .toList();
     }
 

@@ -11,7 +11,6 @@ import io.venation.tree.TreeReader;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -122,7 +121,7 @@ public final class CertifiedMap {
         boolean isEntry = seek(cursor, prefix);
         while (isEntry) {
             final byte[] key = copy(cursor.key(), cursor.keyLength());
-            if (key.length < prefix.length || !Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length)) {
+            if (!Bytes.startsWith(key, prefix)) {
                 break;
             }
             handler.accept(key, copy(cursor.value(), cursor.valueLength()));

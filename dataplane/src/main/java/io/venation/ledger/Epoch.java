@@ -6,7 +6,6 @@ import io.venation.node.Certificate;
 import io.venation.node.NodeTypes;
 import io.venation.node.Statement;
 import io.venation.receipt.Digest;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.Predicate;
@@ -103,10 +102,7 @@ public record Epoch(long number, long attempt, List<Digest> members, Trust trust
 
     /** Encodes a first epoch at the end of a message that contains its {@link #founder}. If that is the only member, this adds no bytes. */
     byte[] appendTo(final byte... message) {
-        final byte[] rest = members.size() == 1 ? new byte[0] : toBytes();
-        final byte[] bytes = Arrays.copyOf(message, message.length + rest.length);
-        System.arraycopy(rest, 0, bytes, message.length, rest.length);
-        return bytes;
+        return Bytes.concat(message, members.size() == 1 ? new byte[0] : toBytes());
     }
 
     /**

@@ -62,11 +62,7 @@ final class KnownLiars {
         key.getBytes(1, liar);
         final byte[] part = new byte[value.capacity()];
         value.getBytes(0, part);
-        evidence.merge(Digest.read(liar, 0), part, (start, end) -> {
-            final byte[] proof = Arrays.copyOf(start, start.length + end.length);
-            System.arraycopy(end, 0, proof, start.length, end.length);
-            return proof;
-        });
+        evidence.merge(Digest.read(liar, 0), part, Bytes::concat);
     }
 
     /** Returns the evidence in a state of the ledger, by liar. */

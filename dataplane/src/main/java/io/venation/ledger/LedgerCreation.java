@@ -8,7 +8,6 @@ import io.venation.node.NodeTypes;
 import io.venation.node.Signature;
 import io.venation.node.Statement;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -126,8 +125,7 @@ public record LedgerCreation(String name, Epoch first, Signature signature) {
         if (earlier.size() == LedgerDefinition.COUNT_LIMIT) {
             return TOO_MANY;
         }
-        final byte[] hash = new byte[ReceiptLayout.DIGEST_LENGTH];
-        Digest.of(statement.toBytes()).write(hash, 0);
+        final byte[] hash = Digest.of(statement.toBytes()).toBytes();
         main.set(approvalKey(signer), hash);
         final List<byte[]> approvals = current.members().stream()
                 .map(LedgerCreation::approvalKey)
@@ -148,8 +146,6 @@ public record LedgerCreation(String name, Epoch first, Signature signature) {
     }
 
     private static byte[] approvalKey(final Digest member) {
-        final byte[] key = Arrays.copyOf(new byte[] {0, 'A'}, 2 + ReceiptLayout.DIGEST_LENGTH);
-        member.write(key, 2);
-        return key;
+        return Bytes.concat(new byte[] {0, 'A'}, member.toBytes());
     }
 }

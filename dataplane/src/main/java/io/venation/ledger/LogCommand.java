@@ -3,7 +3,6 @@ package io.venation.ledger;
 import io.venation.codec.ledger.CommandBatchEncoder;
 import io.venation.node.Signature;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
 import java.util.List;
 
 /** The content of a frame in the log. {@link LogFrame} encodes it. */
@@ -43,18 +42,12 @@ sealed interface LogCommand {
      */
     record Register(Digest tokenHash) implements LogCommand {
         static Digest hash(final Digest token) {
-            return Digest.of(bytes(token));
+            return Digest.of(token.toBytes());
         }
 
         /** Returns the result. A client accepts its id only with this result, because hostile nodes can send it other answers. */
         byte[] result() {
-            return bytes(tokenHash);
-        }
-
-        private static byte[] bytes(final Digest digest) {
-            final byte[] bytes = new byte[ReceiptLayout.DIGEST_LENGTH];
-            digest.write(bytes, 0);
-            return bytes;
+            return tokenHash.toBytes();
         }
     }
 

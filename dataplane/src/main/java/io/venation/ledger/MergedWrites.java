@@ -1,7 +1,6 @@
 package io.venation.ledger;
 
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.UnaryOperator;
@@ -25,14 +24,11 @@ final class MergedWrites {
 
     /** Returns whether an entry is one of these. */
     static boolean isOwn(final byte... key) {
-        return key.length >= RECOVERED.length
-                && Arrays.equals(key, 0, RECOVERED.length, RECOVERED, 0, RECOVERED.length);
+        return Bytes.startsWith(key, RECOVERED);
     }
 
     private static byte[] key(final Digest writer) {
-        final byte[] key = Arrays.copyOf(RECOVERED, RECOVERED.length + ReceiptLayout.DIGEST_LENGTH);
-        writer.write(key, RECOVERED.length);
-        return key;
+        return Bytes.concat(RECOVERED, writer.toBytes());
     }
 
     /**

@@ -308,7 +308,7 @@ public final class OrderedMap implements StateMachine {
         Reference.reachabilityFence(memory);
         for (final Map.Entry<byte[], byte[]> change : changes.tailMap(prefix).entrySet()) {
             final byte[] key = change.getKey();
-            if (key.length < prefix.length || !Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length)) {
+            if (!Bytes.startsWith(key, prefix)) {
                 break;
             }
             if (change.getValue() == null) {

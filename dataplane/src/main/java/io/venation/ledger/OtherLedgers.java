@@ -4,8 +4,6 @@ import io.venation.codec.ledger.LedgerEntryDecoder;
 import io.venation.codec.ledger.LedgerEntryEncoder;
 import io.venation.node.Certificate;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -63,9 +61,7 @@ final class OtherLedgers {
     }
 
     private static byte[] key(final Digest ledger) {
-        final byte[] key = Arrays.copyOf(PREFIX, PREFIX.length + ReceiptLayout.DIGEST_LENGTH);
-        ledger.write(key, PREFIX.length);
-        return key;
+        return Bytes.concat(PREFIX, ledger.toBytes());
     }
 
     /** Reads the entries after the map has changed. */

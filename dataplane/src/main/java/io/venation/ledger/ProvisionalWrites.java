@@ -169,11 +169,7 @@ public class ProvisionalWrites {
         entries.open(root);
         final Map<ByteBuffer, byte[]> writes = new HashMap<>();
         entries.scan(new byte[0], Integer.MAX_VALUE)
-                .forEach((key, part) -> writes.merge(ByteBuffer.wrap(key, 0, ID_LENGTH), part, (first, next) -> {
-                    final byte[] joined = Arrays.copyOf(first, first.length + next.length);
-                    System.arraycopy(next, 0, joined, first.length, next.length);
-                    return joined;
-                }));
+                .forEach((key, part) -> writes.merge(ByteBuffer.wrap(key, 0, ID_LENGTH), part, Bytes::concat));
         writes.values().stream()
                 .map(bytes -> ProvisionalWrite.parse(new UnsafeBuffer(bytes)))
                 .forEach(write -> {

@@ -558,9 +558,7 @@ public class ReplicatedStateMachine {
         for (int level = Long.SIZE - Long.numberOfLeadingZeros(height()) - 1, next = 0; level >= 0; level--) {
             final byte[] key = {LOG, (byte) level};
             if ((height() >> level & 1) == 1) {
-                final byte[] hash = new byte[ReceiptLayout.DIGEST_LENGTH];
-                hashes.get(next++).write(hash, 0);
-                batch.put(key, TypedValue.ofBytes(hash));
+                batch.put(key, TypedValue.ofBytes(hashes.get(next++).toBytes()));
             } else {
                 batch.delete(key);
             }

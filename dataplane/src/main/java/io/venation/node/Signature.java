@@ -23,9 +23,7 @@ public record Signature(Digest publicKey, Digest first, Digest second) {
 
     /** Returns the id of the node that owns the key: the BLAKE3 hash of its 32 bytes. */
     public Digest node() {
-        final byte[] key = new byte[KEY_LENGTH];
-        publicKey.write(key, 0);
-        return Digest.of(key);
+        return Digest.of(publicKey.toBytes());
     }
 
     /**
@@ -39,8 +37,7 @@ public record Signature(Digest publicKey, Digest first, Digest second) {
         if (!node.equals(node())) {
             return false;
         }
-        final byte[] key = new byte[KEY_LENGTH];
-        publicKey.write(key, 0);
+        final byte[] key = publicKey.toBytes();
         final byte[] signature = new byte[2 * KEY_LENGTH];
         first.write(signature, 0);
         second.write(signature, KEY_LENGTH);

@@ -113,6 +113,13 @@ public record Digest(long word0, long word1, long word2, long word3) implements 
         WORD.set(bytes, offset + 24, word3);
     }
 
+    /** Returns the 32 bytes of the digest in a new array. */
+    public byte[] toBytes() {
+        final byte[] bytes = new byte[ReceiptLayout.DIGEST_LENGTH];
+        write(bytes, 0);
+        return bytes;
+    }
+
     /**
      * Returns the placement slot of this digest, as {@link LatticeCoordinates#placementSlot(long)} does.
      *
