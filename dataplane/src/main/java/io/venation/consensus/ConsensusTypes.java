@@ -8,7 +8,6 @@ import io.venation.codec.consensus.BlockDecoder;
 import io.venation.codec.consensus.BlockEncoder;
 import io.venation.codec.consensus.TimeoutCertificateDecoder;
 import io.venation.codec.consensus.TimeoutCertificateEncoder;
-import io.venation.node.Certificate;
 import io.venation.node.NodeTypes;
 import io.venation.node.Signature;
 import io.venation.receipt.Digest;
@@ -63,10 +62,8 @@ final class ConsensusTypes {
                         BlockCertificateDecoder.SCHEMA_VERSION);
         final Ballot ballot = read(decoder.ballot());
         final BlockCertificateDecoder.VotesDecoder group = decoder.votes();
-        return new BlockCertificate(ballot, NodeTypes.list(group, group.count(), VOTE_LIMIT, entry -> {
-            final Signature signature = NodeTypes.signature(entry.signature());
-            return new Certificate.Vote(signature.node(), signature);
-        }));
+        return new BlockCertificate(
+                ballot, NodeTypes.list(group, group.count(), VOTE_LIMIT, entry -> NodeTypes.vote(entry.signature())));
     }
 
     /** Encodes a certificate. Null becomes an empty array. */

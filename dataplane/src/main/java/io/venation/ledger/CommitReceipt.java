@@ -9,7 +9,6 @@ import io.venation.merkle.MerkleHasher;
 import io.venation.merkle.TreeHead;
 import io.venation.node.Certificate;
 import io.venation.node.NodeTypes;
-import io.venation.node.Signature;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import java.util.Arrays;
@@ -161,10 +160,8 @@ public record CommitReceipt(
             final List<Digest> framePath =
                     NodeTypes.list(inLog, inLog.count(), PATH_LIMIT, entry -> NodeTypes.digest(entry.hash()));
             final CommitReceiptDecoder.SignaturesDecoder group = decoder.signatures();
-            final List<Certificate.Vote> votes = NodeTypes.list(group, group.count(), Epoch.STRANGER_LIMIT, entry -> {
-                final Signature signature = NodeTypes.signature(entry.signature());
-                return new Certificate.Vote(signature.node(), signature);
-            });
+            final List<Certificate.Vote> votes = NodeTypes.list(
+                    group, group.count(), Epoch.STRANGER_LIMIT, entry -> NodeTypes.vote(entry.signature()));
             final byte[] command = new byte[decoder.commandLength()];
             decoder.getCommand(command, 0, command.length);
             return new CommitReceipt(

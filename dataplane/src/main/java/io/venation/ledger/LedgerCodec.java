@@ -17,13 +17,10 @@ import io.venation.ledger.LedgerMessage.History;
 import io.venation.ledger.LedgerMessage.Proof;
 import io.venation.ledger.LedgerMessage.Vote;
 import io.venation.ledger.LedgerMessage.WantProof;
-import io.venation.node.Certificate;
 import io.venation.node.Message;
 import io.venation.node.MessageCodec;
 import io.venation.node.NodeTypes;
-import io.venation.node.Signature;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -74,10 +71,9 @@ public final class LedgerCodec implements MessageCodec {
                         ? 0
                         : write(history.copy(), new HeadEncoder().wrap(head, 0)).limit();
                 to.putHead(head, 0, length);
-                final byte[] branch = new byte[history.branch() == null ? 0 : ReceiptLayout.DIGEST_LENGTH];
-                if (history.branch() != null) {
-                    history.branch().write(branch, 0);
-                }
+                final byte[] branch = history.branch() == null
+                        ? new byte[0]
+                        : history.branch().toBytes();
                 yield to.putBranch(branch, 0, branch.length);
             }
         };
@@ -150,14 +146,8 @@ public final class LedgerCodec implements MessageCodec {
     private static Head head(final HeadDecoder head) {
         final LedgerState state = LedgerState.read(head.state());
         final HeadDecoder.SignaturesDecoder group = head.signatures();
-        if (group.count() > Epoch.STRANGER_LIMIT) {
-            throw new IllegalArgumentException("count=" + group.count() + ": must be at most " + Epoch.STRANGER_LIMIT);
-        }
-        final List<Certificate.Vote> votes = new ArrayList<>();
-        for (final HeadDecoder.SignaturesDecoder entry : group) {
-            final Signature signature = NodeTypes.signature(entry.signature());
-            votes.add(new Certificate.Vote(signature.node(), signature));
-        }
-        return new Head(state, votes);
+        return new Head(
+                state,
+                NodeTypes.list(group, group.count(), Epoch.STRANGER_LIMIT, entry -> NodeTypes.vote(entry.signature())));
     }
 }

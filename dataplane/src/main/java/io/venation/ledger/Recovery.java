@@ -41,10 +41,8 @@ public record Recovery(LedgerState state, Certificate certificate, Epoch next, S
 
     /** Returns what the member signs. */
     static Statement statement(final Digest network, final LedgerState state, final Epoch next) {
-        final byte[] epoch = next.toBytes();
-        final byte[] start = state.statement(network).toBytes();
-        final byte[] value = Arrays.copyOf(epoch, epoch.length + start.length);
-        System.arraycopy(start, 0, value, epoch.length, start.length);
+        final byte[] value =
+                Bytes.concat(next.toBytes(), state.statement(network).toBytes());
         return new Statement(
                 network, next.number(), Statement.Kind.RECOVERY, new Digest(state.height(), 0, 0, 0), Digest.of(value));
     }
@@ -90,10 +88,8 @@ public record Recovery(LedgerState state, Certificate certificate, Epoch next, S
             final LedgerState state = LedgerState.read(decoder.state());
             final Signature signature = NodeTypes.signature(decoder.signature());
             final RecoveryDecoder.SignaturesDecoder group = decoder.signatures();
-            final List<Certificate.Vote> votes = NodeTypes.list(group, group.count(), Epoch.STRANGER_LIMIT, entry -> {
-                final Signature vote = NodeTypes.signature(entry.vote());
-                return new Certificate.Vote(vote.node(), vote);
-            });
+            final List<Certificate.Vote> votes =
+                    NodeTypes.list(group, group.count(), Epoch.STRANGER_LIMIT, entry -> NodeTypes.vote(entry.vote()));
             final byte[] epoch = new byte[decoder.epochLength()];
             decoder.getEpoch(epoch, 0, epoch.length);
             return new Recovery(state, new Certificate(state.statement(network), votes), Epoch.parse(epoch), signature);

@@ -4,7 +4,6 @@ import io.venation.codec.ledger.StateProofDecoder;
 import io.venation.codec.ledger.StateProofEncoder;
 import io.venation.node.Certificate;
 import io.venation.node.NodeTypes;
-import io.venation.node.Signature;
 import io.venation.receipt.Digest;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -79,8 +78,7 @@ public record StateProof(
             final LedgerState state = LedgerState.read(decoder.state());
             final List<Certificate.Vote> votes = new ArrayList<>();
             for (final StateProofDecoder.SignaturesDecoder entry : decoder.signatures()) {
-                final Signature signature = NodeTypes.signature(entry.signature());
-                votes.add(new Certificate.Vote(signature.node(), signature));
+                votes.add(NodeTypes.vote(entry.signature()));
             }
             final List<EpochProof> changes = new ArrayList<>();
             for (final StateProofDecoder.ChangesDecoder entry : decoder.changes()) {

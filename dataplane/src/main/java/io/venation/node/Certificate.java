@@ -85,8 +85,7 @@ public record Certificate(Statement statement, List<Vote> signatures) {
             require(group.count() <= ENCODED_LIMIT, "has too many signatures");
             final List<Vote> votes = new ArrayList<>();
             while (group.hasNext()) {
-                final Signature signature = NodeTypes.signature(group.next().signature());
-                votes.add(new Vote(signature.node(), signature));
+                votes.add(NodeTypes.vote(group.next().signature()));
             }
             final Certificate certificate = new Certificate(statement, votes);
             require(Arrays.equals(certificate.toBytes(), bytes), "is damaged"); // also the parts that nobody has signed

@@ -51,6 +51,17 @@ public final class NodeTypes {
     }
 
     /**
+     * Reads a signature as the vote of the node whose public key it contains.
+     *
+     * @param words a field of the type {@code SignatureWords}.
+     * @return the vote.
+     */
+    public static Certificate.Vote vote(final DecoderFlyweight words) {
+        final Signature signature = signature(words);
+        return new Certificate.Vote(signature.node(), signature);
+    }
+
+    /**
      * Writes a digest.
      *
      * @param words  a field of the type {@code Words}.

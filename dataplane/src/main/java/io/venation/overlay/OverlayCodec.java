@@ -29,7 +29,6 @@ import io.venation.codec.overlay.StateDecoder;
 import io.venation.codec.overlay.StateEncoder;
 import io.venation.codec.overlay.WantDecoder;
 import io.venation.codec.overlay.WantEncoder;
-import io.venation.node.Certificate;
 import io.venation.node.Message;
 import io.venation.node.MessageCodec;
 import io.venation.node.NodeTypes;
@@ -223,10 +222,7 @@ public final class OverlayCodec implements MessageCodec {
                     yield new Delivered(
                             NodeTypes.digest(delivered.id()),
                             NodeTypes.list(
-                                    group,
-                                    group.count(),
-                                    Delivered.LIMIT,
-                                    entry -> vote(NodeTypes.signature(entry.signature()))));
+                                    group, group.count(), Delivered.LIMIT, entry -> NodeTypes.vote(entry.signature())));
                 }
                 case RecentDecoder.TEMPLATE_ID -> {
                     final RecentDecoder.IdsDecoder group = new RecentDecoder()
@@ -265,10 +261,6 @@ public final class OverlayCodec implements MessageCodec {
                 fields.incarnation(),
                 NodeTypes.signature(fields.signature()),
                 Member.State.valueOf(fields.state().name()));
-    }
-
-    private static Certificate.Vote vote(final Signature signature) {
-        return new Certificate.Vote(signature.node(), signature);
     }
 
     private static Body body(final BodyDecoder body) {
