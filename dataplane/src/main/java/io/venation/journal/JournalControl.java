@@ -136,9 +136,7 @@ public final class JournalControl implements AutoCloseable {
     static synchronized JournalControl openOrNull(final Path directory) throws IOException {
         final Path path = directory.resolve(NAME);
         final boolean isWritable = Files.isWritable(path);
-        try (FileChannel channel = isWritable
-                ? StoreFiles.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)
-                : StoreFiles.open(path, StandardOpenOption.READ)) {
+        try (FileChannel channel = StoreFiles.openExisting(path, isWritable)) {
             final SegmentHeader header = SegmentHeader.read(path, channel);
             return header == null || channel.size() < LENGTH
                     ? null

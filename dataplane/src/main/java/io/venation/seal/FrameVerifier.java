@@ -193,10 +193,10 @@ public final class FrameVerifier {
         if (linkSequence != (onLink ? receipt.sequence() : 0)) {
             return RejectReason.LINK_SEQUENCE;
         }
-        if (!sameDigest(receipt.digest(), addresses + index * DIGEST_LENGTH)) {
+        if (!OffHeap.isSame(receipt.digest(), addresses + index * DIGEST_LENGTH, DIGEST_LENGTH)) {
             return RejectReason.DIGEST;
         }
-        if (!sameDigest(receipt.r96Digest(), digests + index * DIGEST_LENGTH)) {
+        if (!OffHeap.isSame(receipt.r96Digest(), digests + index * DIGEST_LENGTH, DIGEST_LENGTH)) {
             return RejectReason.R96_DIGEST;
         }
         final int payloadLength = (int) receipt.payloadLength();
@@ -223,14 +223,6 @@ public final class FrameVerifier {
             return RejectReason.ENVELOPE_RESERVED2;
         }
         return RejectReason.NONE;
-    }
-
-    private static boolean sameDigest(final long digest, final long otherDigest) {
-        long difference = 0;
-        for (int offset = 0; offset < DIGEST_LENGTH; offset += Long.BYTES) {
-            difference |= OffHeap.getU64(digest + offset) ^ OffHeap.getU64(otherDigest + offset);
-        }
-        return difference == 0;
     }
 
     private long envelope(final int index) {

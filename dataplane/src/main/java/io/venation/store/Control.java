@@ -89,9 +89,7 @@ final class Control implements AutoCloseable {
     /** Maps the file for a reader. A reader needs a writable mapping to register itself. */
     static Control open(final Path directory, final boolean isWritable) throws IOException {
         final Path path = FileKind.CONTROL.path(directory);
-        try (FileChannel channel = isWritable
-                ? StoreFiles.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)
-                : StoreFiles.open(path, StandardOpenOption.READ)) {
+        try (FileChannel channel = StoreFiles.openExisting(path, isWritable)) {
             final StoreHeader header = StoreHeader.read(path, channel, 0, FileKind.CONTROL);
             if (channel.size() < LENGTH) {
                 throw new DamagedHeaderException(path, "was truncated to " + channel.size() + " bytes");

@@ -126,9 +126,7 @@ final class Journal implements AutoCloseable {
      * @throws StoreException         if the file has another format.
      */
     static Journal open(final Path path, final boolean isWritable) throws IOException {
-        final FileChannel channel = isWritable
-                ? StoreFiles.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)
-                : StoreFiles.open(path, StandardOpenOption.READ);
+        final FileChannel channel = StoreFiles.openExisting(path, isWritable);
         try {
             return new Journal(path, header(path, channel, isWritable), channel);
         } catch (final IOException e) {

@@ -317,7 +317,7 @@ public final class MemoryFrameStore implements LocalStore, FollowedStore {
     private int place(final long digest) {
         final int mask = table.length - 1;
         int place = (int) OffHeap.getU64(digest) & mask;
-        while (table[place] != 0 && !sameDigest(digest, digest(table[place] - 1))) {
+        while (table[place] != 0 && !Digests.same(digest, digest(table[place] - 1))) {
             place = (place + 1) & mask;
         }
         return place;
@@ -336,13 +336,6 @@ public final class MemoryFrameStore implements LocalStore, FollowedStore {
 
     private long digest(final int number) {
         return blocks.get(number / BLOCK_COUNT) + DIGESTS_OFFSET + (long) (number % BLOCK_COUNT) * DIGEST_LENGTH;
-    }
-
-    private static boolean sameDigest(final long digest, final long otherDigest) {
-        return OffHeap.getU64(digest) == OffHeap.getU64(otherDigest)
-                && OffHeap.getU64(digest + 8) == OffHeap.getU64(otherDigest + 8)
-                && OffHeap.getU64(digest + 16) == OffHeap.getU64(otherDigest + 16)
-                && OffHeap.getU64(digest + 24) == OffHeap.getU64(otherDigest + 24);
     }
 
     @Override

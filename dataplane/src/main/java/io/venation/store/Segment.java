@@ -83,7 +83,7 @@ final class Segment implements AutoCloseable {
      * @throws StoreException         if the file has another store id, number or format.
      */
     static Segment open(final Path path, final StoreHeader expected, final boolean isWritable) throws IOException {
-        try (FileChannel channel = openChannel(path, isWritable)) {
+        try (FileChannel channel = StoreFiles.openExisting(path, isWritable)) {
             final StoreHeader header = StoreHeader.read(path, channel, 0, FileKind.SEGMENT);
             expected.checkSameStore(path, header);
             if (header.number() != expected.number()) {
@@ -127,12 +127,6 @@ final class Segment implements AutoCloseable {
 
     private static int slots(final StoreHeader header) {
         return (int) header.parameter();
-    }
-
-    private static FileChannel openChannel(final Path path, final boolean isWritable) throws IOException {
-        return isWritable
-                ? StoreFiles.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)
-                : StoreFiles.open(path, StandardOpenOption.READ);
     }
 
     long digest(final int slot) {
@@ -187,7 +181,7 @@ final class Segment implements AutoCloseable {
             synchronized (this) {
                 open = channel;
                 if (open == null) {
-                    open = openChannel(path, isWritable);
+                    open = StoreFiles.openExisting(path, isWritable);
                     channel = open;
                 }
             }

@@ -148,9 +148,7 @@ final class SlotIndex implements AutoCloseable {
             final boolean isWritable)
             throws IOException {
         final Path path = FileKind.INDEX.path(directory, generation);
-        try (FileChannel channel = isWritable
-                ? StoreFiles.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)
-                : StoreFiles.open(path, StandardOpenOption.READ)) {
+        try (FileChannel channel = StoreFiles.openExisting(path, isWritable)) {
             final StoreHeader header = StoreHeader.read(path, channel, 0, FileKind.INDEX);
             store.checkSameStore(path, header);
             final long places = header.parameter();

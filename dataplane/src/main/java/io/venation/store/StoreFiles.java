@@ -56,6 +56,20 @@ public class StoreFiles {
         return channel;
     }
 
+    /**
+     * Opens an existing file as {@link #open(Path, OpenOption...)} does.
+     *
+     * @param path       the file.
+     * @param isWritable true to read and write, false only to read.
+     * @return the open file.
+     * @throws IOException if it cannot be opened.
+     */
+    public static FileChannel openExisting(final Path path, final boolean isWritable) throws IOException {
+        return isWritable
+                ? open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)
+                : open(path, StandardOpenOption.READ);
+    }
+
     private static Method setUninterruptible() {
         try {
             final Method method = Class.forName("sun.nio.ch.FileChannelImpl").getMethod("setUninterruptible");

@@ -35,10 +35,6 @@ final class Keys {
         return length == otherLength && compare(key, length, otherKey, otherLength) == 0;
     }
 
-    static boolean startsWith(final long key, final int length, final long prefix, final int prefixLength) {
-        return length >= prefixLength && compare(key, prefixLength, prefix, prefixLength) == 0;
-    }
-
     private static int compareWords(final long word, final long otherWord) {
         return Long.compareUnsigned(Long.reverseBytes(word), Long.reverseBytes(otherWord));
     }

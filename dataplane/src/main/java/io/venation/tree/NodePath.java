@@ -3,6 +3,7 @@ package io.venation.tree;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
 import io.venation.receipt.Digest;
+import io.venation.receipt.ReceiptLayout;
 import io.venation.store.FrameSource;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -239,9 +240,6 @@ final class NodePath {
     static boolean sameChild(final NodePath a, final NodePath b, final int level) {
         final long key = TreeNodeLayout.value(a.frames[level], a.indexes[level]);
         final long otherKey = TreeNodeLayout.value(b.frames[level], b.indexes[level]);
-        return OffHeap.getU64(key) == OffHeap.getU64(otherKey)
-                && OffHeap.getU64(key + 8) == OffHeap.getU64(otherKey + 8)
-                && OffHeap.getU64(key + 16) == OffHeap.getU64(otherKey + 16)
-                && OffHeap.getU64(key + 24) == OffHeap.getU64(otherKey + 24);
+        return OffHeap.isSame(key, otherKey, ReceiptLayout.DIGEST_LENGTH);
     }
 }
