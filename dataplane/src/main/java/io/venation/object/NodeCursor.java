@@ -113,26 +113,14 @@ final class NodeCursor {
         final long digest = ObjectLayout.referenceDigest(parent, index);
         final long child = node(level - 1);
         loader.load(digest, REFERENCE_LENGTH, 1, child);
-        final ObjectFault fault = checkChild(child, ObjectLayout.referenceEnd(parent, index) - childStart);
+        final ReferenceKind kind = magic == ObjectLayout.FILE_MAGIC ? ReferenceKind.FILE : ReferenceKind.DIRECTORY;
+        final ObjectFault fault =
+                ObjectNodes.check(child, kind, level - 1, ObjectLayout.referenceEnd(parent, index) - childStart);
         if (fault != ObjectFault.NONE) {
             throw new ObjectDamageException(fault, Digest.read(digest));
         }
         starts[level - 1] = starts[level] + childStart;
         level--;
-    }
-
-    private ObjectFault checkChild(final long child, final long length) {
-        final ObjectFault fault = ObjectNodes.check(child);
-        if (fault != ObjectFault.NONE) {
-            return fault;
-        }
-        if (ObjectLayout.magic(child) != magic) {
-            return ObjectFault.NOT_A_NODE;
-        }
-        if (ObjectLayout.level(child) != level - 1) {
-            return ObjectFault.WRONG_LEVEL;
-        }
-        return ObjectLayout.length(child) == length ? ObjectFault.NONE : ObjectFault.WRONG_LENGTH;
     }
 
     /**
