@@ -163,6 +163,22 @@ final class FrameFetch {
         return index;
     }
 
+    /**
+     * Requests a frame that needs no action on arrival. If the window is full, fetches its frames first.
+     *
+     * @return false if the target has the frame, or if it is requested already.
+     */
+    boolean addIfMissing(final long digest) {
+        if (target.contains(digest) || indexOf(digest) != NOT_WANTED) {
+            return false;
+        }
+        if (isFull()) {
+            fetch(NOTHING);
+        }
+        add(digest);
+        return true;
+    }
+
     /** Returns the index of the request for a frame, or {@link #NOT_WANTED}. */
     int indexOf(final long digest) {
         return requests.getOrDefault(Digest.read(digest), NOT_WANTED);

@@ -352,14 +352,9 @@ public final class StoreFollower implements AutoCloseable {
     private final class Changes implements LogHandler {
         @Override
         public void onPut(final long sequence, final long putDigest, final long receipt) {
-            if (target.contains(putDigest) || puts.indexOf(putDigest) != FrameFetch.NOT_WANTED) {
+            if (!puts.addIfMissing(putDigest)) {
                 puts.share();
-                return;
             }
-            if (puts.isFull()) {
-                puts.fetch(FrameFetch.NOTHING);
-            }
-            puts.add(putDigest);
         }
 
         @Override

@@ -26,9 +26,6 @@ public final class StoreReconciliation {
 
     private static final int FRAMES_PER_MESSAGE = 1_024;
 
-    private final LocalStore target;
-    private final FrameFetch frames;
-
     /**
      * The result of a reconciliation.
      *
@@ -39,10 +36,7 @@ public final class StoreReconciliation {
      */
     public record Result(FetchResult frames, int messages, long messageBytes) {}
 
-    private StoreReconciliation(final LocalStore target, final FrameFetch frames) {
-        this.target = target;
-        this.frames = frames;
-    }
+    private StoreReconciliation() {}
 
     /**
      * Copies missing frames from another store on this machine.
@@ -110,14 +104,15 @@ public final class StoreReconciliation {
             final FetchListener listener) {
         final FrameFetch frames = new FrameFetch(target, kernels, digestAlgorithm, sources, listener);
         try (DigestSet mine = DigestSet.of(target)) {
-            return new StoreReconciliation(target, frames).run(mine, peer);
+            return run(mine, peer, frames);
         }
     }
 
-    private Result run(final DigestSet mine, final ReconciliationPeer peer) {
+    private static Result run(final DigestSet mine, final ReconciliationPeer peer, final FrameFetch frames) {
         int messages = 0;
         long messageBytes = 0;
-        try (SetReconciler here = new SetReconciler(mine, this::fetch, MESSAGE_LIMIT)) {
+        // The reconciler can report a digest twice if a message was full.
+        try (SetReconciler here = new SetReconciler(mine, frames::addIfMissing, MESSAGE_LIMIT)) {
             final UnsafeBuffer message = new UnsafeBuffer(new byte[MESSAGE_LIMIT]);
             final UnsafeBuffer answer = new UnsafeBuffer(new byte[MESSAGE_LIMIT]);
             int length = here.begin(message);
@@ -134,16 +129,5 @@ public final class StoreReconciliation {
         }
         frames.fetch(FrameFetch.NOTHING);
         return new Result(frames.result(), messages, messageBytes);
-    }
-
-    /** Requests a frame. The reconciler can report a digest twice if a message was full. */
-    private void fetch(final long digest) {
-        if (target.contains(digest) || frames.indexOf(digest) != FrameFetch.NOT_WANTED) {
-            return;
-        }
-        if (frames.isFull()) {
-            frames.fetch(FrameFetch.NOTHING);
-        }
-        frames.add(digest);
     }
 }
