@@ -51,7 +51,7 @@ public final class FileCommitter implements AutoCloseable {
                     sink.discard();
                 }
             } catch (final Throwable e) {
-                failure.compareAndSet(null, failureOf(sink, e));
+                failure.compareAndSet(null, new FileTreeException(sink.path(), e));
             } finally {
                 pending.decrementAndGet();
             }
@@ -64,13 +64,9 @@ public final class FileCommitter implements AutoCloseable {
             try {
                 sink.force();
             } catch (final IOException e) {
-                failure.compareAndSet(null, failureOf(sink, e));
+                failure.compareAndSet(null, new FileTreeException(sink.path(), e));
             }
         });
-    }
-
-    private static FileTreeException failureOf(final FileSink sink, final Throwable e) {
-        return new FileTreeException(RawPath.printable(sink.path()) + ": " + reason(e), e);
     }
 
     public static String reason(final Throwable e) {

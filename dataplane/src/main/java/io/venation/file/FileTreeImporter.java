@@ -135,7 +135,7 @@ public final class FileTreeImporter {
             }
         } catch (final IOException e) {
             final Path where = walk.path() == null ? source : walk.path();
-            throw new FileTreeException(RawPath.printable(where) + ": " + FileCommitter.reason(e), e);
+            throw new FileTreeException(where, e);
         }
         return root == null;
     }

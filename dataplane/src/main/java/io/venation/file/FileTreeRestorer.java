@@ -1,7 +1,6 @@
 package io.venation.file;
 
 import io.venation.frame.LatticeFrame;
-import io.venation.hashing.FrameKernels;
 import io.venation.object.DirectoryEntry;
 import io.venation.object.DirectoryLimits;
 import io.venation.object.DirectoryReader;
@@ -112,9 +111,7 @@ public final class FileTreeRestorer {
      */
     public Restored restoreDirectory(final Digest root, final Path target) {
         new FileTreeCheck(directories, limits).require(root);
-        final byte[] digest = new byte[FrameKernels.DIGEST_LENGTH];
-        root.write(digest, 0);
-        final SourceMark origin = new SourceMark(digest, false);
+        final SourceMark origin = new SourceMark(root.toBytes(), false);
         requireEmpty(target, origin);
         final Restored restored = restore(target, new byte[0], false, (tree, committer) -> {
             origin.mark(target);
@@ -147,7 +144,7 @@ public final class FileTreeRestorer {
         } catch (final NoSuchFileException e) {
             // the restore creates it
         } catch (final IOException e) {
-            throw new FileTreeException(RawPath.printable(target) + ": " + FileCommitter.reason(e), e);
+            throw new FileTreeException(target, e);
         }
     }
 
@@ -167,7 +164,7 @@ public final class FileTreeRestorer {
             }
             tree.finish();
         } catch (final IOException e) {
-            throw new FileTreeException(RawPath.printable(folder) + ": " + FileCommitter.reason(e), e);
+            throw new FileTreeException(folder, e);
         }
         return new Restored(byteCount, fileCount);
     }
@@ -182,7 +179,7 @@ public final class FileTreeRestorer {
     private void step(
             final TargetFileTree tree, final FileCommitter committer, final Level level, final DirectoryEntry entry)
             throws IOException {
-        final byte[] path = below(level.path, entry.name().bytes());
+        final byte[] path = RawPath.below(level.path, entry.name().bytes());
         switch (entry) {
             case final DirectoryEntry.File file -> {
                 files.open(file.root());
@@ -236,16 +233,5 @@ public final class FileTreeRestorer {
         }
         committer.commit(sink, mode, modified);
         fileCount++;
-    }
-
-    static byte[] below(final byte[] directory, final byte[] name) {
-        if (directory.length == 0) {
-            return name;
-        }
-        final byte[] path = new byte[directory.length + 1 + name.length];
-        System.arraycopy(directory, 0, path, 0, directory.length);
-        path[directory.length] = '/';
-        System.arraycopy(name, 0, path, directory.length + 1, name.length);
-        return path;
     }
 }

@@ -36,7 +36,7 @@ public record FileTreeScan(long bytes, long files) {
             }
         } catch (final IOException e) {
             final Path where = walk.path() == null ? source : walk.path();
-            throw new FileTreeException(RawPath.printable(where) + ": " + FileCommitter.reason(e), e);
+            throw new FileTreeException(where, e);
         }
         return new FileTreeScan(bytes, files);
     }

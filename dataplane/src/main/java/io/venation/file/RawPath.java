@@ -63,6 +63,18 @@ public final class RawPath {
         return relative.length == 0 ? root : root.resolve(relative(relative));
     }
 
+    /** Appends a relative path to the path of a directory, which is empty for the root. */
+    static byte[] below(final byte[] directory, final byte[] name) {
+        if (directory.length == 0) {
+            return name;
+        }
+        final byte[] path = new byte[directory.length + 1 + name.length];
+        System.arraycopy(directory, 0, path, 0, directory.length);
+        path[directory.length] = '/';
+        System.arraycopy(name, 0, path, directory.length + 1, name.length);
+        return path;
+    }
+
     /**
      * Converts bytes to a relative path.
      *

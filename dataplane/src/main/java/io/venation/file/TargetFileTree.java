@@ -314,7 +314,7 @@ public final class TargetFileTree implements AutoCloseable {
     }
 
     private byte[] below(final byte[] relative) {
-        return FileTreeRestorer.below(top, relative);
+        return RawPath.below(top, relative);
     }
 
     /** Returns the parent directory of a path. It stays open until the next call with another parent. */
@@ -355,8 +355,7 @@ public final class TargetFileTree implements AutoCloseable {
      * Replaces the path in an exception of the JDK: the paths of {@link OpenDirectory#place} mean nothing to a user.
      */
     private FileTreeException failed(final Path path, final IOException e) {
-        return new FileTreeException(
-                RawPath.printable(path == null ? root.path() : root.path(path)) + ": " + FileCommitter.reason(e), e);
+        return new FileTreeException(path == null ? root.path() : root.path(path), e);
     }
 
     private void writeTime(final FileTime modified) throws IOException {
