@@ -14,17 +14,7 @@ public final class NativeFrameKernels implements FrameKernels {
      */
     public NativeFrameKernels() {
         NativeLibrary.ensureAvailable();
-        isa = isaLabel(NativeHash.isa());
-    }
-
-    private static String isaLabel(final int isa) {
-        return switch (isa) {
-            case NativeHash.ISA_PORTABLE -> "portable";
-            case NativeHash.ISA_AVX2 -> "avx2";
-            case NativeHash.ISA_AVX512 -> "avx512";
-            case NativeHash.ISA_NEON -> "neon";
-            default -> throw new IllegalStateException("isa=" + isa + ": no such instruction set");
-        };
+        isa = NativeLibrary.isaName(NativeHash.isa());
     }
 
     @Override

@@ -179,10 +179,7 @@ public final class VectorFrameKernels implements FrameKernels {
             final int frameCount = Math.min(BATCH, count - i);
             final long first = source + i * stride;
             final long digest = digests + i * digestStride;
-            switch (digestAlgorithm) {
-                case BLAKE3 -> blake3(first, stride, frameCount, digest, digestStride);
-                case SHA3_256 -> sha3(first, stride, FRAME_LENGTH, frameCount, digest, digestStride);
-            }
+            digests(digestAlgorithm, first, stride, frameCount, digest, digestStride);
             r96Histograms(rule, first, stride, frameCount, histograms);
             sha3(
                     histograms,
