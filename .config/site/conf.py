@@ -44,6 +44,7 @@ SECTIONS = {
         "dataplane/CONSENSUS",
         "dataplane/FORMATS",
         "transport-aeron/WIRE",
+        "dataplane/RULES",
         "hashing/README",
         "native/README",
         ".github/CONTRIBUTING",

@@ -3,25 +3,37 @@ package io.venation.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.aeron.LineExamples;
+import io.venation.cam.StoreCodec;
 import io.venation.cam.StoreCommand;
+import io.venation.cam.StoreExamples;
+import io.venation.codec.node.BooleanType;
+import io.venation.codec.node.GetStateEncoder;
 import io.venation.codec.node.JoinEncoder;
 import io.venation.codec.node.MessageHeaderEncoder;
+import io.venation.codec.node.StatusEncoder;
+import io.venation.codec.node.SubmitEncoder;
+import io.venation.codec.node.SubmittedEncoder;
 import io.venation.codec.security.KeyNumbersEncoder;
+import io.venation.consensus.ConsensusCodec;
 import io.venation.consensus.ConsensusExamples;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.graph.DigestSet;
 import io.venation.hashing.Blake3;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.host.NodeDirectory;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.EpochHistory;
+import io.venation.ledger.LedgerExamples;
 import io.venation.ledger.LedgerState;
 import io.venation.ledger.OrderedMap;
 import io.venation.merkle.MerkleHasher;
 import io.venation.merkle.MerkleTree;
 import io.venation.node.Certificate;
+import io.venation.node.Message;
+import io.venation.node.MessageCodec;
 import io.venation.node.Payload;
 import io.venation.node.Signature;
 import io.venation.node.Statement;
@@ -32,11 +44,13 @@ import io.venation.object.ObjectWriter;
 import io.venation.overlay.Member;
 import io.venation.overlay.Overlay;
 import io.venation.overlay.OverlayCodec;
+import io.venation.overlay.OverlayExamples;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptChain;
 import io.venation.receipt.ReceiptIds;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
+import io.venation.replica.SetReconciler;
 import io.venation.seal.FrameSealer;
 import io.venation.security.ConnectionKeys;
 import io.venation.security.DatagramCipher;
@@ -62,12 +76,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Makes the bytes that FORMATS.md and WIRE.md show, with the real code. Bytes with random ids come from the {@link Recording}, which
+ * Makes the bytes that FORMATS.md, WIRE.md and RULES.md show, with the real code. Bytes with random ids come from the {@link Recording}, which
  * {@link Release010Test} opens with the real code.
  */
 final class FormatExamples {
@@ -79,8 +94,8 @@ final class FormatExamples {
 
     private FormatExamples() {}
 
-    /** Returns the examples by their names. Writes the key of the recording to an empty folder. */
-    static Map<String, byte[]> all(final Path folder) throws IOException {
+    /** Returns the examples by their names. Writes files of the recording to an empty folder. */
+    static Map<String, byte[]> all(final Path folder) throws Exception {
         final Recording recording = Recording.of("0.1.0");
         final KeyDirectory keys = new KeyDirectory(recording.unpack("keys", folder), new char[0]);
         final FormatExamples made = new FormatExamples();
@@ -89,10 +104,15 @@ final class FormatExamples {
             final long memory = arena.allocate(SealedFrameLayout.LENGTH, 64).address();
             made.addFrame(memory);
             made.addObjects(store, memory);
+            made.addReconciliation(memory);
+            made.addLedgers(store, keys.key());
         }
         made.addMerkleProof();
         made.addRecorded(recording);
         made.addDatagrams();
+        made.add("served-store", SessionExamples.servedStore(recording.unpack("store", folder)));
+        made.add("link", SessionExamples.link(recording.unpack("journal", folder), folder.resolve("copy")));
+        made.addRequests();
         made.addJoin(new NodeDirectory(folder, keys));
         made.addNetwork(keys.key());
         return made.examples;
@@ -102,6 +122,26 @@ final class FormatExamples {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Arrays.stream(parts).forEach(bytes::writeBytes);
         examples.put(name, bytes.toByteArray());
+    }
+
+    private void add(final String name, final List<byte[]> parts) {
+        add(name, parts.toArray(byte[][]::new));
+    }
+
+    private void add(final String name, final MessageCodec codec, final List<Message> messages) {
+        final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        int length = 0;
+        for (final Message message : messages) {
+            length += codec.encode(message, buffer, length);
+        }
+        add(name, Arrays.copyOf(buffer.byteArray(), length));
+    }
+
+    private static Function<Statement, Signature> signer(final NodeKey key) {
+        return statement -> {
+            final byte[] signed = key.sign(statement.toBytes());
+            return new Signature(Digest.read(key.publicKey(), 0), Digest.read(signed, 0), Digest.read(signed, 32));
+        };
     }
 
     private static byte[] bytes(final Digest digest) {
@@ -198,8 +238,68 @@ final class FormatExamples {
         add("store-record", Arrays.copyOfRange(files.get("store/journal-00000000"), 20_480, 20_640));
         add("segment-header", Arrays.copyOf(files.get("journal/frames-0000000000000004"), 4_096));
         add("signed-head", files.get("journal/heads-0000000000000000"));
-        add("requests", recording.messages("file/requests").toArray(byte[][]::new));
-        add("replies", recording.messages("file/replies").toArray(byte[][]::new));
+        add("requests", recording.messages("file/requests"));
+        add("replies", recording.messages("file/replies"));
+
+        final List<byte[]> offers = recording.messages("object/requests");
+        add(
+                "object-transfer",
+                offers.get(2),
+                recording.messages("object/replies").get(2),
+                offers.getLast());
+    }
+
+    /** Compares the sets of the invented digests 1, 2 and 2, 3. */
+    private void addReconciliation(final long memory) {
+        final int length = ReceiptLayout.DIGEST_LENGTH;
+        IntStream.range(0, 3).forEach(i -> new Digest(i + 1, 0, 0, 0).write(memory + (long) i * length));
+        final UnsafeBuffer message = new UnsafeBuffer(new byte[SetReconciler.MIN_MESSAGE_LIMIT]);
+        final UnsafeBuffer answer = new UnsafeBuffer(new byte[SetReconciler.MIN_MESSAGE_LIMIT]);
+        try (DigestSet mine = new DigestSet(memory, 2);
+                DigestSet theirs = new DigestSet(memory + length, 2);
+                SetReconciler client = new SetReconciler(mine, digest -> {}, message.capacity());
+                SetReconciler server = new SetReconciler(theirs, digest -> {}, answer.capacity())) {
+            final int messageLength = client.begin(message);
+            final int answerLength = server.answer(message, 0, messageLength, answer);
+            add(
+                    "reconciliation",
+                    Arrays.copyOf(message.byteArray(), messageLength),
+                    Arrays.copyOf(answer.byteArray(), answerLength));
+        }
+    }
+
+    private void addLedgers(final MemoryFrameStore store, final NodeKey key) {
+        new LedgerExamples(
+                        this::add, store, kernels, signer(key), key.id().digest(), Digest.read(counting(), 0), TIME_MS)
+                .make();
+    }
+
+    private void addRequests() {
+        final byte[] command = OrderedMap.put("colour".getBytes(UTF_8), "green".getBytes(UTF_8));
+        final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        final MessageHeaderEncoder header = new MessageHeaderEncoder();
+        int end = new SubmitEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .putCommand(command, 0, command.length)
+                .limit();
+        end = new SubmittedEncoder()
+                .wrapAndApplyHeader(buffer, end, header)
+                .height(2)
+                .index(0)
+                .durationNs(1_000_000)
+                .putResult(new byte[] {OrderedMap.DONE}, 0, 1)
+                .limit();
+        end = new GetStateEncoder()
+                .wrapAndApplyHeader(buffer, end, header)
+                .isLatest(BooleanType.T)
+                .limit();
+        final byte[] proof = examples.get("state-proof");
+        end = new StatusEncoder()
+                .wrapAndApplyHeader(buffer, end, header)
+                .isLast(BooleanType.T)
+                .putText(proof, 0, proof.length)
+                .limit();
+        add("node-requests", Arrays.copyOf(buffer.byteArray(), end));
     }
 
     private void addDatagrams() {
@@ -263,15 +363,17 @@ final class FormatExamples {
                 Statement.Kind.DELIVERY,
                 new Digest(1, 2, 3, 4),
                 Payload.of(HELLO).receiptId());
-        final byte[] signed = key.sign(delivery.toBytes());
-        final Signature signature =
-                new Signature(Digest.read(key.publicKey(), 0), Digest.read(signed, 0), Digest.read(signed, 32));
+        final Signature signature = signer(key).apply(delivery);
         add("certificate", new Certificate(delivery, List.of(new Certificate.Vote(node, signature))).toBytes());
 
-        final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        final int length =
-                new OverlayCodec().encode(Overlay.stateOf(List.of(Member.at(node, "10.0.0.1:40920"))), buffer, 0);
-        add("overlay-state", Arrays.copyOf(buffer.byteArray(), length));
+        final OverlayExamples overlay = new OverlayExamples(network, node, signer(key));
+        add("overlay-state", new OverlayCodec(), List.of(Overlay.stateOf(List.of(Member.at(node, "10.0.0.1:40920")))));
+        add("overlay-members", new OverlayCodec(), overlay.members());
+        add("broadcast", new OverlayCodec(), overlay.broadcast(new Digest(1, 0, 0, 0), HELLO));
+        add(
+                "store-frames",
+                new StoreCodec(),
+                StoreExamples.put(network, Digest.of(examples.get("short-file")), signer(key)));
 
         final LedgerState state = new LedgerState(2, 1, 3, new Digest(4, 0, 0, 0), new Digest(5, 0, 0, 0), TIME_MS);
         add("ledger-state", state.toBytes(), state.statement(network).toBytes());
@@ -282,10 +384,11 @@ final class FormatExamples {
                         .toBytes());
 
         final List<Digest> members = IntStream.rangeClosed(1, 4)
-                .mapToObj(i -> new Digest(i, 0, 0, 0))
+                .mapToObj(i -> i == 1 ? node : new Digest(i, 0, 0, 0))
                 .toList();
         final Epoch epoch = new Epoch(2, 1, members, Epoch.Trust.NOBODY);
         final ConsensusExamples consensus = new ConsensusExamples(network, epoch, TIME_MS);
         add("first-block", epoch.toBytes(), consensus.block(), consensus.vote());
+        add("consensus-messages", new ConsensusCodec(), consensus.messages(signer(key)));
     }
 }

@@ -22,11 +22,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compares FORMATS.md and WIRE.md with the code and the schemas. */
+/** Compares FORMATS.md, WIRE.md and RULES.md with the code and the schemas. */
 class FormatPagesTest {
     private static final Path ROOT = Path.of(System.getProperty("venation.root"));
     private static final Pattern EXAMPLE = Pattern.compile("```hex (\\S+)\n(.*?)```", Pattern.DOTALL);
-    private static final Pattern ZEROS = Pattern.compile("00\\*(\\d+)");
+    private static final Pattern RUN = Pattern.compile("(\\p{XDigit}{2})\\*(\\d+)");
+    private static final Pattern INCLUDED = Pattern.compile("<([a-z-]+)>");
     private static final Pattern SCHEMA =
             Pattern.compile("<sbe:messageSchema[^>]*\\sid=\"(\\d+)\"\\s+version=\"(\\d+)\"");
     private static final Pattern SCHEMA_ROW =
@@ -38,7 +39,8 @@ class FormatPagesTest {
 
     private static String pages() throws IOException {
         return Files.readString(ROOT.resolve("dataplane/FORMATS.md"))
-                + Files.readString(ROOT.resolve("transport-aeron/WIRE.md"));
+                + Files.readString(ROOT.resolve("transport-aeron/WIRE.md"))
+                + Files.readString(ROOT.resolve("dataplane/RULES.md"));
     }
 
     /** Returns the text of all schema files by their names. */
@@ -58,26 +60,29 @@ class FormatPagesTest {
         return schemas;
     }
 
-    /** Returns the digits of an example, without its comments and with all zeros. */
-    private static String digits(final String example) {
-        return ZEROS.matcher(example.replaceAll("#.*", ""))
-                .replaceAll(zeros -> "00".repeat(Integer.parseInt(zeros.group(1))))
+    /** Returns the digits of an example, without its comments and with all repeated bytes and included examples. */
+    private static String digits(final String name, final Map<String, String> examples) {
+        final String own = RUN.matcher(examples.get(name).replaceAll("#.*", ""))
+                .replaceAll(run -> run.group(1).repeat(Integer.parseInt(run.group(2))));
+        return INCLUDED.matcher(own)
+                .replaceAll(included -> digits(included.group(1), examples))
                 .replaceAll("\\s", "");
     }
 
     @Test
-    void shouldShowTheBytesThatTheCodeWrites() throws IOException {
+    void shouldShowTheBytesThatTheCodeWrites() throws Exception {
         final Map<String, String> shown = new TreeMap<>();
         final Matcher example = EXAMPLE.matcher(pages());
         while (example.find()) {
-            assertNull(shown.put(example.group(1), digits(example.group(2))), example.group(1));
+            assertNull(shown.put(example.group(1), example.group(2)), example.group(1));
         }
 
         final Map<String, byte[]> written = FormatExamples.all(folder);
 
         assertEquals(written.keySet(), shown.keySet());
         assertAll(written.keySet().stream()
-                .map(name -> () -> assertEquals(HexFormat.of().formatHex(written.get(name)), shown.get(name), name)));
+                .map(name ->
+                        () -> assertEquals(HexFormat.of().formatHex(written.get(name)), digits(name, shown), name)));
     }
 
     @Test

@@ -53,8 +53,12 @@ record Recording(Map<String, byte[]> files) {
 
     /** Returns the messages of a stream. In the file, each follows its length, a big-endian u16. */
     List<byte[]> messages(final String path) {
+        return messages(files.get(path));
+    }
+
+    static List<byte[]> messages(final byte[] stream) {
         final List<byte[]> messages = new ArrayList<>();
-        final ByteBuffer rest = ByteBuffer.wrap(files.get(path));
+        final ByteBuffer rest = ByteBuffer.wrap(stream);
         while (rest.hasRemaining()) {
             final byte[] message = new byte[Short.toUnsignedInt(rest.getShort())];
             rest.get(message);

@@ -48,6 +48,7 @@ import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -210,7 +211,7 @@ final class ReleaseRecorder {
     }
 
     /** Copies the messages of a stream. The driver closes its subscription. */
-    private static final class Tap implements Agent {
+    static final class Tap implements Agent {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         private final Subscription subscription;
         private final FragmentAssembler assembler = new FragmentAssembler((buffer, offset, length, header) -> {
@@ -223,6 +224,10 @@ final class ReleaseRecorder {
 
         Tap(final Aeron aeron, final int streamId) {
             subscription = aeron.addSubscription("aeron:ipc", streamId);
+        }
+
+        List<byte[]> messages() {
+            return Recording.messages(bytes.toByteArray());
         }
 
         @Override

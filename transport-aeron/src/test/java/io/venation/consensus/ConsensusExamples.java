@@ -1,10 +1,14 @@
 package io.venation.consensus;
 
 import io.venation.ledger.Epoch;
+import io.venation.node.Message;
+import io.venation.node.Signature;
+import io.venation.node.Statement;
 import io.venation.receipt.Digest;
 import java.util.List;
+import java.util.function.Function;
 
-/** Makes the first block of an epoch, which WIRE.md shows. */
+/** Makes the first block of an epoch and its messages, which WIRE.md shows. */
 public final class ConsensusExamples {
     private final Scope scope;
     private final Block block;
@@ -24,5 +28,15 @@ public final class ConsensusExamples {
     /** Returns the statement of a vote for the block. */
     public byte[] vote() {
         return scope.statement(Ballot.of(block, block.id(scope))).toBytes();
+    }
+
+    /** Returns the proposal of the block, and the message with which a member gives up the first turn. */
+    public List<Message> messages(final Function<Statement, Signature> signer) {
+        final Signature vote = signer.apply(scope.statement(Ballot.of(block, block.id(scope))));
+        final Signature timeout = signer.apply(scope.statement(Committee.TURN_LENGTH, 0));
+        return List.of(
+                new ConsensusMessage.InEpoch(scope.id(), new ConsensusMessage.Proposal(block, vote)),
+                new ConsensusMessage.InEpoch(
+                        scope.id(), new ConsensusMessage.GiveUp(Committee.TURN_LENGTH, 0, block.parent(), timeout)));
     }
 }
