@@ -21,6 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares FORMATS.md, WIRE.md and RULES.md with the code and the schemas. */
 class FormatPagesTest {
@@ -33,6 +35,8 @@ class FormatPagesTest {
     private static final Pattern SCHEMA_ROW =
             Pattern.compile("(?m)^\\| \\[(\\w+\\.xml)]\\(\\S+\\) \\| (\\d+) \\| (\\d+) \\|");
     private static final Pattern MESSAGE = Pattern.compile("<sbe:message name=\"(\\w+)\"");
+    private static final Pattern VALUE = Pattern.compile("<validValue name=\"(\\w+)\"[^>]*>(\\d+)<");
+    private static final Pattern MAGIC = Pattern.compile("the letters (\\w\\w)\"");
 
     @TempDir
     private Path folder;
@@ -124,6 +128,37 @@ class FormatPagesTest {
                 .flatMap(text -> MESSAGE.matcher(text).results())
                 .map(message -> message.group(1))
                 .filter(name -> !pages.contains("`" + name + "`"))
+                .toList();
+
+        assertEquals(List.of(), missing);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"AnswerCode", "StatementKind", "StoreCommandKind", "TransactionStep"})
+    void shouldHaveARowForEachValueOfAnEnum(final String name) throws IOException {
+        final String pages = pages();
+        final String declaration = String.join("", schemas().values())
+                .split("<enum name=\"" + name + "\"")[1]
+                .split("</enum>")[0];
+
+        final List<String> missing = VALUE.matcher(declaration)
+                .results()
+                .filter(value -> !"STATE_MISSING".equals(value.group(1))) // no member sends it
+                .map(value -> "\n| " + value.group(2) + " `" + value.group(1) + "` |")
+                .filter(row -> !pages.contains(row))
+                .toList();
+
+        assertEquals(List.of(), missing);
+    }
+
+    @Test
+    void shouldListTheFirstLettersOfEachFile() throws IOException {
+        final String page = Files.readString(ROOT.resolve("dataplane/FORMATS.md"));
+
+        final List<String> missing = schemas().values().stream()
+                .flatMap(text -> MAGIC.matcher(text).results())
+                .map(magic -> magic.group(1))
+                .filter(letters -> !page.contains("`" + letters + "`"))
                 .toList();
 
         assertEquals(List.of(), missing);
