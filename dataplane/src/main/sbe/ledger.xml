@@ -47,7 +47,7 @@
       <validValue name="LOCKED" description="aborted, because another transaction had locked a key">4</validValue>
       <validValue name="FORGOTTEN" description="its deadline is over, and the ledger has no record of it">5</validValue>
       <validValue name="UNKNOWN_SIGNERS" description="the ledger does not know the members that have signed a receipt. Nothing has changed">6</validValue>
-      <validValue name="REFUSED" description="the command is malformed, or lacks a valid receipt. Nothing has changed">7</validValue>
+      <validValue name="REFUSED" description="the command is malformed, or lacks a valid receipt. It has not reached the state machine">7</validValue>
       <validValue name="INTRODUCED" description="result of INTRODUCE">8</validValue>
     </enum>
     <composite name="StateFields" description="a state of the ledger that its members sign">

@@ -383,7 +383,8 @@ public class StoreLedger implements StateMachine {
     private long mark(final StoreCommand command) {
         if (command.number() != state.sweep()
                 || command.shard() != state.map().shards().size() - 1
-                || state.marks() != null) {
+                || state.marks() != null
+                || command.digest().equals(StoreCommand.NONE)) { // the entries would show no marks
             return REFUSED;
         }
         state = new State(state.map(), state.sweep(), state.limit(), command.digest());

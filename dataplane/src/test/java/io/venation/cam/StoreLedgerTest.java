@@ -121,6 +121,14 @@ final class StoreLedgerTest {
         assertEquals(ROOT, ledger.state().marks());
     }
 
+    /** Otherwise, only a member that has opened the state again would accept the next marks. */
+    @Test
+    void shouldRefuseMarksThatItsEntriesCannotShow() {
+        apply(StoreCommand.sweep());
+        assertEquals(StoreLedger.REFUSED, apply(StoreCommand.mark(2, 47, StoreCommand.NONE)));
+        assertEquals(0, apply(StoreCommand.mark(2, 47, ROOT)));
+    }
+
     @Test
     void shouldReplaceAHolderWhenEachMajorityHasCopiedItsFrames() {
         final long since = ledger.state().map().shards().get(5).since();
