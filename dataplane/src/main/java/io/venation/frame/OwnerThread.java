@@ -5,7 +5,7 @@ package io.venation.frame;
  * production:
  *
  * <pre>
- *   assert owner.isCurrent();
+ *   assert owner.check();
  * </pre>
  *
  * <p>The first call makes its thread the owner. An object can therefore be created by one thread and used by another. If
@@ -29,6 +29,21 @@ public final class OwnerThread {
             owner = current;
         }
         return owner == current;
+    }
+
+    /**
+     * Does the same as {@link #isCurrent}, but fails with the names of both threads.
+     *
+     * @return true, for use in an assertion.
+     * @throws AssertionError if the object belongs to another thread.
+     */
+    public boolean check() {
+        if (!isCurrent()) {
+            final String caller = Thread.currentThread().getName();
+            throw new AssertionError("thread \"" + caller + "\" uses an object of thread \"" + owner.getName()
+                    + "\". Use the object in one thread only");
+        }
+        return true;
     }
 
     /**

@@ -285,7 +285,7 @@ public final class FrameJournal implements AutoCloseable {
      *     ResultCode#CLOSED}. After a negative result, {@link #next()} tells how many frames were appended.
      */
     public long append(final long address, final long stride, final int count) {
-        assert owner.isCurrent();
+        assert owner.check();
         if (isClosed) {
             return ResultCode.CLOSED;
         }

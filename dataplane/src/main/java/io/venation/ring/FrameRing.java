@@ -88,7 +88,7 @@ public final class FrameRing {
      * @throws IllegalStateException    if the previous claim is still open.
      */
     public long tryClaim(final RingBatch claim, final int count) {
-        assert producer.isCurrent();
+        assert producer.check();
         if (openClaim != null) {
             throw new IllegalStateException(
                     "the previous claim is still open, commit or abort it first: count=" + openClaim.count());
@@ -126,7 +126,7 @@ public final class FrameRing {
      * @throws IllegalArgumentException if {@code limit} is out of range.
      */
     public long poll(final FrameRunHandler handler, final int limit) {
-        assert consumer.isCurrent();
+        assert consumer.check();
         if (limit < 1) {
             throw new IllegalArgumentException("limit=" + limit + " not ≥ 1");
         }

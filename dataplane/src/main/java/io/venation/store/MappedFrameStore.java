@@ -247,7 +247,7 @@ public final class MappedFrameStore implements LocalStore {
             final long digests,
             final long receipts) {
         FrameHashing.check(stride, count);
-        assert owner.isCurrent();
+        assert owner.check();
         removal.reuse();
         final long put = mask & ((1L << count) - 1 | -(count >> 6));
         long stored;
@@ -274,7 +274,7 @@ public final class MappedFrameStore implements LocalStore {
      */
     @Override
     public long get(final long digest) {
-        assert owner.isCurrent();
+        assert owner.check();
         return reads.get(digest);
     }
 
@@ -293,7 +293,7 @@ public final class MappedFrameStore implements LocalStore {
 
     @Override
     public boolean copy(final long digest, final long target) {
-        assert owner.isCurrent();
+        assert owner.check();
         return reads.copy(digest, target);
     }
 
@@ -375,7 +375,7 @@ public final class MappedFrameStore implements LocalStore {
 
     @Override
     public boolean unpin(final long digest) {
-        assert owner.isCurrent();
+        assert owner.check();
         final Digest root = Digest.read(digest);
         if (!state.roots.containsKey(root)) {
             return false;
@@ -402,7 +402,7 @@ public final class MappedFrameStore implements LocalStore {
 
     /** Confirms that the current roots are complete, so that the store can sweep again. */
     public void trustRoots() {
-        assert owner.isCurrent();
+        assert owner.check();
         journal.appendRoot(JournalLayout.ROOTS_KNOWN, 0);
         state.mayLackRoots = false;
     }
@@ -416,13 +416,13 @@ public final class MappedFrameStore implements LocalStore {
      * @throws IllegalStateException if roots may have been lost; see {@link #mayLackRoots}.
      */
     public SweepResult sweep(final FrameReferences references) {
-        assert owner.isCurrent();
+        assert owner.check();
         return removal.sweep(references, this);
     }
 
     @Override
     public void free(final Set<Digest> frames) {
-        assert owner.isCurrent();
+        assert owner.check();
         removal.freeLater(frames);
     }
 
@@ -433,7 +433,7 @@ public final class MappedFrameStore implements LocalStore {
      * @return whether another call can release more. False if the file system does not support holes in files.
      */
     public boolean releaseSpace(final int limit) {
-        assert owner.isCurrent();
+        assert owner.check();
         removal.finish();
         return allocator.releaseFree(limit);
     }
@@ -469,7 +469,7 @@ public final class MappedFrameStore implements LocalStore {
      * @throws UncheckedIOException     if the disk fails.
      */
     public long undo(final long since) {
-        assert owner.isCurrent();
+        assert owner.check();
         return removal.undo(since);
     }
 
@@ -497,7 +497,7 @@ public final class MappedFrameStore implements LocalStore {
 
     /** Checks up to 64 slots of one segment. Returns the next slot to check. */
     long scrub(final FrameChecker checker, final long from, final Scrub scrub) throws IOException {
-        assert owner.isCurrent();
+        assert owner.check();
         removal.finish();
         return repair.scrub(checker, from, state.slotCount, scrub);
     }
@@ -549,7 +549,7 @@ public final class MappedFrameStore implements LocalStore {
 
     @Override
     public void remember(final LogPosition position) {
-        assert owner.isCurrent();
+        assert owner.check();
         journal.checkWritable();
         journal.forceIfNeeded();
         try {

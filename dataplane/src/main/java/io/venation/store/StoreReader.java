@@ -198,7 +198,7 @@ public final class StoreReader implements LocalView, FollowedStore, AutoCloseabl
     /** Enters the current epoch. Do not use addresses from earlier calls any more. */
     @Override
     public void refresh() {
-        assert owner.isCurrent();
+        assert owner.check();
         entry.ifPresent(ReaderEntry::enter);
         isIndexReplaced();
     }
@@ -209,7 +209,7 @@ public final class StoreReader implements LocalView, FollowedStore, AutoCloseabl
      * follow the log for a long time.
      */
     public void leave() {
-        assert owner.isCurrent();
+        assert owner.check();
         entry.ifPresent(ReaderEntry::leave);
     }
 
@@ -245,7 +245,7 @@ public final class StoreReader implements LocalView, FollowedStore, AutoCloseabl
     }
 
     private long find(final long digest) {
-        assert owner.isCurrent();
+        assert owner.check();
         final long slot = index.find(digest);
         return slot == SlotIndex.ABSENT && isIndexReplaced() ? index.find(digest) : slot;
     }
@@ -266,7 +266,7 @@ public final class StoreReader implements LocalView, FollowedStore, AutoCloseabl
      */
     @Override
     public void forEach(final FrameVisitor visitor) {
-        assert owner.isCurrent();
+        assert owner.check();
         isIndexReplaced();
         final BitSet slots = index.slots();
         for (int from = slots.nextSetBit(0), to; from >= 0; from = slots.nextSetBit(to)) {
@@ -337,7 +337,7 @@ public final class StoreReader implements LocalView, FollowedStore, AutoCloseabl
     }
 
     private StoreState state() {
-        assert owner.isCurrent();
+        assert owner.check();
         try {
             return replay.toPosition();
         } catch (final IOException e) {

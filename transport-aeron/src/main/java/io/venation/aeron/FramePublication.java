@@ -130,7 +130,7 @@ public final class FramePublication implements AutoCloseable {
      * @throws IllegalStateException    if another claim is open and within its deadline.
      */
     public long tryClaim(final FrameBatch batch, final int count) {
-        assert owner.isCurrent();
+        assert owner.check();
         if (count < 1 || count > batch.capacity()) {
             throw new IllegalArgumentException("count=" + count + ": must be 1.." + batch.capacity());
         }

@@ -92,7 +92,7 @@ public final class FrameSubscription implements AutoCloseable {
     }
 
     private int poll(final Poller poller, final RejectHandler rejects, final int limit) {
-        assert owner.isCurrent();
+        assert owner.check();
         if (limit < 1) {
             throw new IllegalArgumentException("limit=" + limit + ": must be ≥ 1");
         }
