@@ -212,7 +212,8 @@ public final class FramePublication implements AutoCloseable {
      */
     public long offer(final DirectBuffer buffer, final int offset, final int length) {
         if (length < 0 || length > LatticeFrame.LENGTH) {
-            throw new IllegalArgumentException("length=" + length + ": must be 0.." + LatticeFrame.LENGTH);
+            throw new IllegalArgumentException("length=" + length + ": must be 0.." + LatticeFrame.LENGTH
+                    + ". Split a longer message into several frames");
         }
         Objects.checkFromIndexSize(offset, length, buffer.capacity());
         long result = tryClaim(offered, 1);

@@ -330,7 +330,9 @@ final class FramePublicationTest {
         assertEquals("count=17: must be 1..16", message(() -> publication.tryClaim(batch, 17)));
         assertEquals("count=0: must be 1..16", message(() -> publication.tryClaim(batch, 0)));
         final UnsafeBuffer bytes = new UnsafeBuffer(new byte[12_290]);
-        assertEquals("length=12289: must be 0..12288", message(() -> publication.offer(bytes, 0, 12_289)));
+        assertEquals(
+                "length=12289: must be 0..12288. Split a longer message into several frames",
+                message(() -> publication.offer(bytes, 0, 12_289)));
         assertThrows(IndexOutOfBoundsException.class, () -> publication.offer(bytes, 3, 12_288));
         assertThrows(IllegalStateException.class, batch::commit);
         assertThrows(IllegalStateException.class, batch::seal);
