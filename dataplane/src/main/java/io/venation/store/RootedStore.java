@@ -1,5 +1,9 @@
 package io.venation.store;
 
+import io.venation.receipt.Digest;
+import io.venation.receipt.ReceiptLayout;
+import java.lang.foreign.Arena;
+
 /**
  * A writable store with roots, on this machine or on several others.
  *
@@ -31,6 +35,21 @@ public interface RootedStore extends FrameStore, StoreView {
     boolean pin(long digest);
 
     /**
+     * Does the same as {@link #pin(long)} for a digest on the heap. Allocates.
+     *
+     * @param root digest of the frame.
+     * @return false if the store does not have the frame. Nothing is pinned then.
+     */
+    default boolean pin(final Digest root) {
+        try (Arena arena = Arena.ofConfined()) {
+            final long digest =
+                    arena.allocate(ReceiptLayout.DIGEST_LENGTH, Long.BYTES).address();
+            root.write(digest);
+            return pin(digest);
+        }
+    }
+
+    /**
      * Pins a snapshot. If the store itself assigns names ({@link #names}), it also assigns this one.
      *
      * @param digest      absolute address of the 32-byte digest.
@@ -49,6 +68,21 @@ public interface RootedStore extends FrameStore, StoreView {
      * @return false if the frame has no pin.
      */
     boolean unpin(long digest);
+
+    /**
+     * Does the same as {@link #unpin(long)} for a digest on the heap. Allocates.
+     *
+     * @param root digest of the frame.
+     * @return false if the frame has no pin.
+     */
+    default boolean unpin(final Digest root) {
+        try (Arena arena = Arena.ofConfined()) {
+            final long digest =
+                    arena.allocate(ReceiptLayout.DIGEST_LENGTH, Long.BYTES).address();
+            root.write(digest);
+            return unpin(digest);
+        }
+    }
 
     /**
      * Returns whether a frame is a root. Costs one lookup; {@link #roots} copies all roots.

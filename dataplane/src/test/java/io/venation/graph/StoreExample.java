@@ -10,7 +10,6 @@ import io.venation.store.MappedFrameStore;
 import io.venation.store.StoreListener;
 import io.venation.store.StoreOptions;
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
@@ -22,15 +21,11 @@ final class StoreExample {
         // begin
         final FrameKernels kernels = Kernels.select(); // for this thread only
         try (MappedFrameStore store =
-                        MappedFrameStore.open(directory, kernels, StoreOptions.DEFAULT, StoreListener.NONE);
-                Arena arena = Arena.ofConfined()) {
+                MappedFrameStore.open(directory, kernels, StoreOptions.DEFAULT, StoreListener.NONE)) {
             final ObjectWriter writer = new ObjectWriter(store);
-            writer.write(content, 0, content.length);
+            writer.write(content, 0, content.length); // for a file, pass its FileChannel
             final Digest root = writer.finish(); // identifies the content
-
-            final long digest = arena.allocate(32, 8).address();
-            root.write(digest);
-            store.pin(digest); // otherwise the next sweep frees the frames
+            store.pin(root); // otherwise the next sweep frees the frames
             store.force(); // from now on, they survive a loss of power
 
             final ObjectReader reader = ObjectReader.verifying(store, kernels, Suite.DEFAULT.digestAlgorithm());

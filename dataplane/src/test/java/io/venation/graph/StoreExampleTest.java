@@ -1,8 +1,15 @@
 package io.venation.graph;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.hashing.Kernels;
+import io.venation.object.ObjectWriter;
+import io.venation.receipt.Digest;
+import io.venation.store.MappedFrameStore;
+import io.venation.store.StoreListener;
+import io.venation.store.StoreOptions;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +30,20 @@ final class StoreExampleTest {
         final byte[] content = new byte[100_000];
         new Random(3).nextBytes(content);
         assertEquals(ByteBuffer.wrap(content), StoreExample.storedAndRead(directory.resolve("store"), content));
+    }
+
+    @Test
+    void shouldPinAndUnpinADigest() throws Exception {
+        try (MappedFrameStore store =
+                MappedFrameStore.open(directory, Kernels.select(), StoreOptions.DEFAULT, StoreListener.NONE)) {
+            final ObjectWriter writer = new ObjectWriter(store);
+            writer.write(new byte[] {1}, 0, 1);
+            final Digest root = writer.finish();
+            assertFalse(store.pin(new Digest(1, 2, 3, 4)));
+            assertTrue(store.pin(root));
+            assertTrue(store.unpin(root));
+            assertFalse(store.unpin(root));
+        }
     }
 
     @Test
