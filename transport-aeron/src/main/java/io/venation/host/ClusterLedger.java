@@ -14,6 +14,7 @@ import io.venation.consensus.LyingHost;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.ledger.Beacon;
+import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.CommitReceipt;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.EpochHistory;
@@ -714,6 +715,18 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         return call(() -> new NodeClient.ProvisionalEntries(
                 node.provisionalWrites().waitingCount(),
                 node.provisionalWrites().changes(prefix)));
+    }
+
+    /**
+     * Opens the map of a state for the calling thread. The state machine must be an {@link io.venation.ledger.OrderedMap}, or that of
+     * {@link NodeContext#ledger()}. This method and the map wait for the thread of the ledger, so do not use them on that thread.
+     *
+     * @param state from {@link #state}, or from the receipt of a command. The state of a receipt contains that command.
+     * @return the map. Read it at once, because the nodes free the frames of old states.
+     * @throws io.venation.tree.TreeDamageException if no node has a frame of the state.
+     */
+    public CertifiedMap map(final LedgerState state) {
+        return new CertifiedMap(state, this::frame);
     }
 
     /** Returns a frame of a state. If this node does not have it, asks others. Returns null if no node has it. */

@@ -2,6 +2,7 @@ package io.venation.host;
 
 import io.venation.cam.SnapshotNames;
 import io.venation.cam.StoreLedger;
+import io.venation.frame.JvmFlags;
 import io.venation.host.NodeContext.Broadcast;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.Epoch;
@@ -163,8 +164,14 @@ public final class VenationNode implements AutoCloseable {
      * @return the running node.
      * @throws IOException if the node cannot join or listen, or its directory cannot be used. The message is one line for
      *                     the user.
+     * @throws IllegalStateException if a JVM flag or a library is missing. The message names it.
      */
     public static VenationNode launch(final NodeContext context) throws IOException {
+        if (context.usesLedger || context.applications != null) {
+            requireForLedger();
+        } else {
+            JvmFlags.require();
+        }
         try { // before the node joins a network
             new Member(
                     new Digest(0, 0, 0, 0),
@@ -190,6 +197,19 @@ public final class VenationNode implements AutoCloseable {
             CloseHelper.quietClose(lock);
             throw e;
         }
+    }
+
+    /** Checks the JVM flags and the optional libraries that a ledger needs. */
+    private static void requireForLedger() {
+        try {
+            Class.forName("io.aeron.cluster.ConsensusModule", false, VenationNode.class.getClassLoader());
+        } catch (final ClassNotFoundException e) {
+            throw new IllegalStateException(
+                    "A ledger needs the libraries io.aeron:aeron-cluster and net.openhft:chronicle-bytes. Add them to"
+                            + " the dependencies of your application; io.venation:bom manages their versions",
+                    e);
+        }
+        JvmFlags.requireForStore();
     }
 
     private void start() throws IOException {
