@@ -10,8 +10,8 @@ final class EmbeddingExample {
 
     static void send(final FrameHandler handler) throws IOException {
         // begin
-        final UnsafeBuffer message = new UnsafeBuffer("hello".getBytes(StandardCharsets.UTF_8));
-        try (LatticePlane plane = LatticePlane.launch()) { // starts a media driver in this process
+        try (LatticePlane plane = LatticePlane.launch()) { // starts Aeron's media driver in this process
+            final UnsafeBuffer message = new UnsafeBuffer("hello".getBytes(StandardCharsets.UTF_8));
             final FrameSubscription subscription = plane.addSubscription("aeron:ipc", 10);
             final FramePublication publication = plane.addPublication("aeron:ipc", 10);
             while (publication.offer(message, 0, message.capacity()) < 0) { // seals a frame and sends it
