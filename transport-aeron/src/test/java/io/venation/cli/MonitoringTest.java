@@ -72,7 +72,8 @@ final class MonitoringTest {
         run("", "store", "put", file + "", "--store", path("store"));
         nodeAddress = "127.0.0.1:" + FreePort.find(5);
         start("node", "node", "start", "--store", "--dir", path("node"), "--listen", nodeAddress);
-        final String invitation = run("", "node", "invite", "--dir", path("node")).strip();
+        final String invitation =
+                run("", "node", "invite", "--dir", path("node")).strip();
         start(
                 "follower",
                 "node",
