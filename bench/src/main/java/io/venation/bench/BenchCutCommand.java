@@ -1,9 +1,7 @@
 package io.venation.bench;
 
-import io.venation.cli.Console;
 import io.venation.cli.CutNetwork;
 import io.venation.cli.Interruption;
-import io.venation.cli.Json;
 import io.venation.cli.VenationCommand;
 import io.venation.host.ClusterLedger;
 import io.venation.host.Invitation;
@@ -20,9 +18,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -102,37 +98,29 @@ public final class BenchCutCommand implements VenationCommand {
         if (entryCount < 1 || writeCount < 1 || rounds < 1) {
             throw new ParameterException(spec.commandLine(), "--entries, --writes and --rounds must be at least 1");
         }
-        final Console console = Console.of(spec);
-        if (!json) {
-            console.line(Machine.describe());
-        }
+        final BenchOutput output = new BenchOutput(spec, json);
+        output.line("%s", Machine.describe());
         Interruption.defer();
-        final List<Map<String, Object>> rows = new ArrayList<>();
         try (ProcessDirectory folder = ProcessDirectory.create(directory);
                 CutNetwork network = new CutNetwork(MEMBER_COUNT + 1, 0, UDP_PORTS)) {
             try {
                 start(folder.path(), network);
                 fill();
                 for (int round = 0; round < rounds; round++) {
-                    rows.add(measure(network));
-                    if (!json) {
-                        console.line(String.format(
-                                Locale.ROOT,
-                                "%,d writes merged after %.2f s, copied to their writer after %.2f s; longest other write %.0f ms, before %.0f ms",
-                                writeCount,
-                                rows.getLast().get("merged_s"),
-                                rows.getLast().get("copied_s"),
-                                rows.getLast().get("longest_ms"),
-                                rows.getLast().get("longest_before_ms")));
-                    }
+                    final Map<String, Object> row = measure(network, output);
+                    output.line(
+                            "%,d writes merged after %.2f s, copied to their writer after %.2f s; longest other write %.0f ms, before %.0f ms",
+                            writeCount,
+                            row.get("merged_s"),
+                            row.get("copied_s"),
+                            row.get("longest_ms"),
+                            row.get("longest_before_ms"));
                 }
             } finally {
                 CloseHelper.quietCloseAll(nodes);
             }
         }
-        if (json) {
-            console.line(Json.of(rows));
-        }
+        output.finish();
         return 0;
     }
 
@@ -195,7 +183,8 @@ public final class BenchCutCommand implements VenationCommand {
                 && nodes.getLast().ledger().hasLatestState());
     }
 
-    private Map<String, Object> measure(final CutNetwork network) throws InterruptedException {
+    private Map<String, Object> measure(final CutNetwork network, final BenchOutput output)
+            throws InterruptedException {
         final ClusterLedger writer = nodes.getLast().ledger();
         network.cut(List.of(MEMBER_COUNT + 1), List.of(1, 2, MEMBER_COUNT));
         final List<CompletableFuture<Integer>> writes = new ArrayList<>();
@@ -224,7 +213,7 @@ public final class BenchCutCommand implements VenationCommand {
             writeRandom();
         }
 
-        final Map<String, Object> row = new LinkedHashMap<>();
+        final Map<String, Object> row = output.row();
         row.put("what", "cut");
         row.put("entries", entryCount);
         row.put("writes", writeCount);

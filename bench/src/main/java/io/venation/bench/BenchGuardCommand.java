@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -58,14 +57,12 @@ public final class BenchGuardCommand implements VenationCommand {
     @Option(names = "--slow-seal", description = "Seal each frame twice, to test that this command fails.")
     private boolean slowSeal;
 
-    private Console console;
-
     /** Called by picocli. */
     public BenchGuardCommand() {}
 
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException {
-        console = Console.of(spec);
+        final Console console = Console.of(spec);
         final String isa = isa();
         final Map<?, ?> baseline = baseline(isa);
         if (baseline == null && !update) {
@@ -212,10 +209,10 @@ public final class BenchGuardCommand implements VenationCommand {
     }
 
     private int report(final String isa, final Map<?, ?> baseline, final Map<String, double[]> ratios) {
+        final BenchOutput output = new BenchOutput(spec, json);
         final List<String> failures = new ArrayList<>();
-        final List<Map<String, Object>> rows = new ArrayList<>();
-        line("%s, %s", Machine.describe(), isa);
-        line("%-32s %9s %9s %24s", "ratio", "baseline", "at least", "measured per round");
+        output.line("%s, %s", Machine.describe(), isa);
+        output.line("%-32s %9s %9s %24s", "ratio", "baseline", "at least", "measured per round");
         ratios.forEach((name, values) -> {
             if (!(baseline.get(name) instanceof Number number)) {
                 throw new CommandFailure("guard: the baseline for " + isa + " has no ratio " + name
@@ -227,30 +224,21 @@ public final class BenchGuardCommand implements VenationCommand {
             if (fails) {
                 failures.add(name);
             }
-            final Map<String, Object> row = new LinkedHashMap<>();
+            final Map<String, Object> row = output.row();
             row.put("what", "guard");
             row.put("ratio", name);
             row.put("baseline", expected);
             row.put("measured", values);
             row.put("ok", !fails);
-            rows.add(row);
-            line(
+            output.line(
                     "%-32s %9.2f %9.2f %8.2f%8.2f%8.2f %s",
                     name, expected, limit, values[0], values[1], values[2], fails ? "FAILS" : "ok");
         });
-        if (json) {
-            console.line(Json.of(rows));
-        }
+        output.finish();
         if (!failures.isEmpty()) {
             throw new CommandFailure("guard: more than 40 % below the baseline in each of " + ROUNDS + " rounds: "
                     + String.join(", ", failures));
         }
         return 0;
-    }
-
-    private void line(final String format, final Object... arguments) {
-        if (!json) {
-            console.line(String.format(Locale.ROOT, format, arguments));
-        }
     }
 }

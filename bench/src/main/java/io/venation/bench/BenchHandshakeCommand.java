@@ -2,17 +2,13 @@ package io.venation.bench;
 
 import io.venation.aeron.ChannelKeys;
 import io.venation.aeron.LatticePlane;
-import io.venation.cli.Console;
 import io.venation.cli.Interruption;
-import io.venation.cli.Json;
 import io.venation.cli.LineUnit;
 import io.venation.cli.VenationCommand;
 import io.venation.nativehash.ProcessDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -78,8 +74,7 @@ public final class BenchHandshakeCommand implements VenationCommand {
     @Option(names = "--json", description = "Print a JSON array instead of a table.")
     private boolean json;
 
-    private Console console;
-    private final List<Map<String, Object>> rows = new ArrayList<>();
+    private BenchOutput output;
     private int streamId = 12_288;
 
     /** Called by picocli. */
@@ -90,9 +85,9 @@ public final class BenchHandshakeCommand implements VenationCommand {
         if (strangerCount < 1 || seconds < 1 || rounds < 1) {
             throw new ParameterException(spec.commandLine(), "--strangers, --seconds and --rounds must be at least 1");
         }
-        console = Console.of(spec);
-        line(Machine.describe());
-        line("%-34s %8s %8s %14s %14s", "", "p50, ms", "max, ms", "session, GB/s", "min..max");
+        output = new BenchOutput(spec, json);
+        output.line("%s", Machine.describe());
+        output.line("%-34s %8s %8s %14s %14s", "", "p50, ms", "max, ms", "session, GB/s", "min..max");
         Interruption.defer();
         try (ProcessDirectory folder = ProcessDirectory.create(TEMPORARY);
                 LatticePlane plane = LatticePlane.launch();
@@ -100,9 +95,7 @@ public final class BenchHandshakeCommand implements VenationCommand {
             row("alone", visits(site, seconds * VISITS_PER_SECOND), null);
             measureSession(plane, site);
         }
-        if (json) {
-            console.line(Json.of(rows));
-        }
+        output.finish();
         return 0;
     }
 
@@ -158,9 +151,7 @@ public final class BenchHandshakeCommand implements VenationCommand {
     private void row(final String variant, final Histogram times, final Throughput.Figure session) {
         final double medianMs = times.getValueAtPercentile(MEDIAN) / 1e3;
         final double longestMs = times.getMaxValue() / 1e3;
-        final Map<String, Object> row = new LinkedHashMap<>();
-        row.put("what", "handshake");
-        row.put("variant", variant);
+        final Map<String, Object> row = output.row("handshake", variant);
         row.put("p50_ms", medianMs);
         row.put("max_ms", longestMs);
         row.put("handshakes", times.getTotalCount());
@@ -169,8 +160,7 @@ public final class BenchHandshakeCommand implements VenationCommand {
             row.put("session_gb_per_s_min", session.min());
             row.put("session_gb_per_s_max", session.max());
         }
-        rows.add(row);
-        line(
+        output.line(
                 "%-34s %8.1f %8.1f" + (session == null ? "" : " %14.3f %7.3f..%-6.3f"),
                 variant,
                 medianMs,
@@ -178,11 +168,5 @@ public final class BenchHandshakeCommand implements VenationCommand {
                 session == null ? null : session.median(),
                 session == null ? null : session.min(),
                 session == null ? null : session.max());
-    }
-
-    private void line(final String format, final Object... arguments) {
-        if (!json) {
-            console.line(String.format(Locale.ROOT, format, arguments));
-        }
     }
 }

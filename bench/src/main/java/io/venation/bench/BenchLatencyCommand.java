@@ -1,9 +1,7 @@
 package io.venation.bench;
 
 import io.venation.aeron.LatticePlane;
-import io.venation.cli.Console;
 import io.venation.cli.Interruption;
-import io.venation.cli.Json;
 import io.venation.cli.VenationCommand;
 import io.venation.frame.LatticeFrame;
 import io.venation.hashing.Kernels;
@@ -84,7 +82,7 @@ public final class BenchLatencyCommand implements VenationCommand {
     @Option(names = "--json", description = "Print a JSON array instead of a table.")
     private boolean json;
 
-    private Console console;
+    private BenchOutput output;
 
     /** Called by picocli. */
     public BenchLatencyCommand() {}
@@ -97,19 +95,16 @@ public final class BenchLatencyCommand implements VenationCommand {
         }
         final Map<String, PingPong> pingPongs = new LinkedHashMap<>();
         transports.forEach(transport -> pingPongs.put(transport, pingPong(transport)));
-        console = Console.of(spec);
-        line(Machine.describe());
-        line("%-18s %10s %21s %10s %10s %10s", "round trip, us", "p50", "min..max", "p99", "p99.9", "max");
-        final List<Map<String, Object>> rows = new ArrayList<>();
+        output = new BenchOutput(spec, json);
+        output.line("%s", Machine.describe());
+        output.line("%-18s %10s %21s %10s %10s %10s", "round trip, us", "p50", "min..max", "p99", "p99.9", "max");
         Interruption.defer();
         try (LatticePlane plane = LatticePlane.launch()) {
             for (final Map.Entry<String, PingPong> transport : pingPongs.entrySet()) {
-                rows.addAll(measure(plane, transport.getKey(), transport.getValue()));
+                measure(plane, transport.getKey(), transport.getValue());
             }
         }
-        if (json) {
-            console.line(Json.of(rows));
-        }
+        output.finish();
         return 0;
     }
 
@@ -122,7 +117,7 @@ public final class BenchLatencyCommand implements VenationCommand {
         };
     }
 
-    private List<Map<String, Object>> measure(final LatticePlane plane, final String transport, final PingPong pingPong)
+    private void measure(final LatticePlane plane, final String transport, final PingPong pingPong)
             throws IOException, InterruptedException, ExecutionException {
         final Map<PingPong.Variant, List<Histogram>> turns = new EnumMap<>(PingPong.Variant.class);
         final double[] sealMicros = new double[rounds];
@@ -134,7 +129,6 @@ public final class BenchLatencyCommand implements VenationCommand {
                         .add(pingPong.measure(plane, variant, TimeUnit.SECONDS.toNanos(seconds)));
             }
         }
-        final List<Map<String, Object>> rows = new ArrayList<>();
         final Map<PingPong.Variant, Double> p50 = new EnumMap<>(PingPong.Variant.class);
         turns.forEach((variant, histograms) -> {
             final String name = variant.name().toLowerCase(Locale.ROOT);
@@ -146,8 +140,8 @@ public final class BenchLatencyCommand implements VenationCommand {
                             .sorted()
                             .toArray());
             p50.put(variant, micros[0][rounds / 2]);
-            rows.add(row(transport, name, micros));
-            line(
+            row(transport, name, micros);
+            output.line(
                     "%-18s %10.1f %10.1f..%-10.1f %9.1f %10.1f %10.1f",
                     transport + ' ' + name,
                     micros[0][rounds / 2],
@@ -160,19 +154,16 @@ public final class BenchLatencyCommand implements VenationCommand {
         Arrays.sort(sealMicros);
         final double seal = sealMicros[rounds / 2];
         final double difference = p50.get(PingPong.Variant.SEALED) - p50.get(PingPong.Variant.RAW);
-        line(
+        output.line(
                 "%s: sealed - raw = %.1f us at p50 (expected: 4 seals + 3 us = %.1f us)",
                 transport, difference, 4 * seal + 3);
         if (hdrDirectory != null) {
             write(transport, turns);
         }
-        return rows;
     }
 
-    private Map<String, Object> row(final String transport, final String variant, final double[][] micros) {
-        final Map<String, Object> row = new LinkedHashMap<>();
-        row.put("what", "ping-pong " + transport);
-        row.put("variant", variant);
+    private void row(final String transport, final String variant, final double[][] micros) {
+        final Map<String, Object> row = output.row("ping-pong " + transport, variant);
         row.put("frames_per_s", framesPerSecond);
         final String[] names = {"p50_us", "p99_us", "p999_us", "max_us"};
         for (int i = 0; i < names.length; i++) {
@@ -181,7 +172,6 @@ public final class BenchLatencyCommand implements VenationCommand {
             row.put(names[i] + "_max", micros[i][rounds - 1]);
         }
         row.put("rounds", rounds);
-        return row;
     }
 
     /** Returns the time to seal one frame in the first-level cache, in microseconds. */
@@ -219,11 +209,5 @@ public final class BenchLatencyCommand implements VenationCommand {
             sums.put(name, sum);
         }
         Files.writeString(hdrDirectory.resolve(transport + ".svg"), PercentilePlot.svg(Machine.describe(), sums));
-    }
-
-    private void line(final String format, final Object... arguments) {
-        if (!json) {
-            console.line(String.format(Locale.ROOT, format, arguments));
-        }
     }
 }

@@ -1,8 +1,6 @@
 package io.venation.bench;
 
-import io.venation.cli.Console;
 import io.venation.cli.Interruption;
-import io.venation.cli.Json;
 import io.venation.cli.ReservedPorts;
 import io.venation.cli.VenationCommand;
 import io.venation.ledger.Epoch;
@@ -13,7 +11,6 @@ import io.venation.nativehash.ProcessDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -117,8 +114,7 @@ public final class BenchLedgerCommand implements VenationCommand {
     @Option(names = "--json", description = "Print a JSON array instead of text.")
     private boolean json;
 
-    private Console console;
-    private final List<Map<String, Object>> rows = new ArrayList<>();
+    private BenchOutput output;
     private final Map<String, Figure> figures = new LinkedHashMap<>();
     private final SplittableRandom random = new SplittableRandom(1);
     private final LedgerLoad load = new LedgerLoad(random);
@@ -149,8 +145,8 @@ public final class BenchLedgerCommand implements VenationCommand {
                     spec.commandLine(),
                     "--seconds, --rounds, --hand-overs and --pause must be at least 1, --warm-up and --entries at least 0");
         }
-        console = Console.of(spec);
-        line(Machine.describe());
+        output = new BenchOutput(spec, json);
+        output.line("%s", Machine.describe());
         Interruption.defer();
         try (ProcessDirectory folder = ProcessDirectory.create(directory);
                 ReservedPorts ports = new ReservedPorts(0)) {
@@ -165,9 +161,7 @@ public final class BenchLedgerCommand implements VenationCommand {
                 }
             }
         }
-        if (json) {
-            console.line(Json.of(rows));
-        }
+        output.finish();
         return 0;
     }
 
@@ -201,7 +195,7 @@ public final class BenchLedgerCommand implements VenationCommand {
                 }
             }
         }
-        line("%-20s %12s %25s %9s %9s", "", "commands/s", "min..max", "p50, ms", "p99, ms");
+        output.line("%-20s %12s %25s %9s %9s", "", "commands/s", "min..max", "p50, ms", "p99, ms");
         figures.forEach(this::row);
     }
 
@@ -210,7 +204,7 @@ public final class BenchLedgerCommand implements VenationCommand {
         final Figure figure = figures.computeIfAbsent(variant, name -> new Figure(rounds));
         figure.perSecond[round] = load.run(ledger, WINDOW, seconds, null);
         load.run(ledger, 1, seconds, figure.times);
-        line("round %d: %-20s %,12.0f commands/s", round + 1, variant, figure.perSecond[round]);
+        output.line("round %d: %-20s %,12.0f commands/s", round + 1, variant, figure.perSecond[round]);
     }
 
     /** Uses a ledger as the measurements do, so that the JVMs compile the same methods. {@code aloneShare}, 0..1, is the part of the time
@@ -227,10 +221,10 @@ public final class BenchLedgerCommand implements VenationCommand {
         final double median = figure.perSecond[rounds / 2];
         final double medianMs = figure.times.getValueAtPercentile(50) / 1e3;
         final double slowMs = figure.times.getValueAtPercentile(99) / 1e3;
-        line(
+        output.line(
                 "%-20s %,12.0f %,12.0f..%-,11.0f %9.2f %9.2f",
                 variant, median, figure.perSecond[0], figure.perSecond[rounds - 1], medianMs, slowMs);
-        final Map<String, Object> row = row(variant);
+        final Map<String, Object> row = output.row("ledger", variant);
         row.put("commands_per_s", median);
         row.put("commands_per_s_min", figure.perSecond[0]);
         row.put("commands_per_s_max", figure.perSecond[rounds - 1]);
@@ -241,7 +235,7 @@ public final class BenchLedgerCommand implements VenationCommand {
     private void measureFaults(final VenationLedger ledger) throws IOException, InterruptedException {
         final StrangerFaults faults = new StrangerFaults(ledger, load);
         ledger.withReceipts(false);
-        line("load for %d s, then with a paused member for %d s", pauseSeconds, pauseSeconds);
+        output.line("load for %d s, then with a paused member for %d s", pauseSeconds, pauseSeconds);
         final StrangerFaults.Pause pause = faults.pause(pauseSeconds);
         row(
                 "a member is paused",
@@ -258,18 +252,10 @@ public final class BenchLedgerCommand implements VenationCommand {
         row("leader killed, until the next receipt", "s", killedS, String.format(Locale.ROOT, "%.1f s", killedS));
     }
 
-    private Map<String, Object> row(final String variant) {
-        final Map<String, Object> row = new LinkedHashMap<>();
-        row.put("what", "ledger");
-        row.put("variant", variant);
-        rows.add(row);
-        return row;
-    }
-
     /** Adds a row with one value. */
     private void row(final String variant, final String unit, final double value, final String text) {
-        line("%-44s %s", variant, text);
-        row(variant).put(unit, value);
+        output.line("%-44s %s", variant, text);
+        output.row("ledger", variant).put(unit, value);
     }
 
     /** Adds a row with the median of some values, and their range. */
@@ -277,14 +263,14 @@ public final class BenchLedgerCommand implements VenationCommand {
         Arrays.sort(values);
         final double median = values[values.length / 2];
         final double most = values[values.length - 1];
-        line("%-44s %.1f %s (median of %d; %.1f..%.1f)", variant, median, unit, values.length, values[0], most);
-        final Map<String, Object> row = row(variant);
+        output.line("%-44s %.1f %s (median of %d; %.1f..%.1f)", variant, median, unit, values.length, values[0], most);
+        final Map<String, Object> row = output.row("ledger", variant);
         row.put("median_" + unit, median);
         row.put("max_" + unit, most);
     }
 
     private void measureMap(final VenationLedger ledger) throws IOException, InterruptedException {
-        line("map with %,d entries", entryCount);
+        output.line("map with %,d entries", entryCount);
         fill(ledger);
         final double perSecond = load.run(ledger, () -> put(random.nextInt(entryCount)), WINDOW, seconds, null);
         final double treePerSecond = treeUpdatesPerSecond();
@@ -422,11 +408,5 @@ public final class BenchLedgerCommand implements VenationCommand {
         }
         final double readyMs = (System.nanoTime() - startNs) / 1e6;
         return new double[] {Math.max(longestMs, write(ledger)), readyMs};
-    }
-
-    private void line(final String format, final Object... arguments) {
-        if (!json) {
-            console.line(String.format(Locale.ROOT, format, arguments));
-        }
     }
 }

@@ -1,9 +1,7 @@
 package io.venation.bench;
 
 import io.venation.cli.CommandFailure;
-import io.venation.cli.Console;
 import io.venation.cli.Interruption;
-import io.venation.cli.Json;
 import io.venation.cli.LineUnit;
 import io.venation.cli.VenationCommand;
 import io.venation.nativehash.ProcessDirectory;
@@ -14,7 +12,6 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -158,7 +155,7 @@ public final class BenchLinkCommand implements VenationCommand {
     @Option(names = "--json", description = "Print a JSON array instead of text.")
     private boolean json;
 
-    private Console console;
+    private BenchOutput output;
 
     /** Called by picocli. */
     public BenchLinkCommand() {}
@@ -193,23 +190,20 @@ public final class BenchLinkCommand implements VenationCommand {
         if (variants == null) {
             variants = all ? EnumSet.allOf(Variant.class) : EnumSet.of(Variant.CUBIC, Variant.SEND, Variant.OPEN);
         }
-        console = Console.of(spec);
-        line(Machine.describe());
-        final List<Map<String, Object>> rows = new ArrayList<>();
+        output = new BenchOutput(spec, json);
+        output.line("%s", Machine.describe());
         Interruption.defer();
         try (ProcessDirectory folder = ProcessDirectory.create(MEMORY)) {
             final LineTransfers transfers = new LineTransfers(folder.path(), megabytes * 1_000_000L);
             for (final LineSettings settings : lines()) {
-                rows.addAll(measure(settings, transfers));
+                measure(settings, transfers);
                 if (delayBytesPerSecond != null) {
-                    rows.add(delay(settings, transfers, 0));
-                    rows.add(delay(settings, transfers, 10));
+                    delay(settings, transfers, 0);
+                    delay(settings, transfers, 10);
                 }
             }
         }
-        if (json) {
-            console.line(Json.of(rows));
-        }
+        output.finish();
         return 0;
     }
 
@@ -250,7 +244,7 @@ public final class BenchLinkCommand implements VenationCommand {
     }
 
     /** Measures all variants on one line in turns. */
-    private List<Map<String, Object>> measure(final LineSettings settings, final LineTransfers transfers)
+    private void measure(final LineSettings settings, final LineTransfers transfers)
             throws IOException, InterruptedException {
         final Map<String, double[]> megabits = new LinkedHashMap<>();
         for (int round = 0; round < rounds; round++) {
@@ -260,27 +254,24 @@ public final class BenchLinkCommand implements VenationCommand {
             }
         }
         megabits.values().forEach(Arrays::sort);
-        line("%s", settings);
-        final List<Map<String, Object>> rows = new ArrayList<>();
+        output.line("%s", settings);
         megabits.forEach((name, sorted) -> {
             final double median = sorted[rounds / 2];
             final double ratio = median / megabits.get(BBR)[rounds / 2];
-            line("  %-19s %6.1f Mbit/s (%.1f..%.1f), %.2f x BBR", name, median, sorted[0], sorted[rounds - 1], ratio);
-            final Map<String, Object> row = new LinkedHashMap<>();
-            row.put("what", "link");
-            row.put("variant", name);
+            output.line(
+                    "  %-19s %6.1f Mbit/s (%.1f..%.1f), %.2f x BBR",
+                    name, median, sorted[0], sorted[rounds - 1], ratio);
+            final Map<String, Object> row = output.row("link", name);
             row.putAll(settings.toMap());
             row.put("mbit_per_s", median);
             row.put("mbit_per_s_min", sorted[0]);
             row.put("mbit_per_s_max", sorted[rounds - 1]);
             row.put("ratio_to_bbr", ratio);
             row.put("rounds", rounds);
-            rows.add(row);
         });
-        return rows;
     }
 
-    private Map<String, Object> delay(final LineSettings settings, final LineTransfers transfers, final int parity)
+    private void delay(final LineSettings settings, final LineTransfers transfers, final int parity)
             throws IOException, InterruptedException {
         final LinkDelay.Result result =
                 transfers.delay(settings, delayBytesPerSecond, delaySeconds, parity, isDelayOpen);
@@ -288,12 +279,10 @@ public final class BenchLinkCommand implements VenationCommand {
         final double p99Ms = result.delays().getValueAtPercentile(99) / 1e6;
         final double fsyncP50Ms = result.fsyncs().getValueAtPercentile(50) / 1e6;
         final double fsyncP99Ms = result.fsyncs().getValueAtPercentile(99) / 1e6;
-        line(
+        output.line(
                 "  stream of %.1f Mbit/s, parity %d: delay p50 %.1f ms, p99 %.1f ms, after an fsync of p50 %.1f ms, p99 %.1f ms",
                 delayBytesPerSecond / 125e3, parity, p50Ms, p99Ms, fsyncP50Ms, fsyncP99Ms);
-        final Map<String, Object> row = new LinkedHashMap<>();
-        row.put("what", "link delay");
-        row.put("variant", "parity " + parity);
+        final Map<String, Object> row = output.row("link delay", "parity " + parity);
         row.putAll(settings.toMap());
         row.put("stream_mbit_per_s", delayBytesPerSecond / 125e3);
         row.put("open", isDelayOpen);
@@ -301,12 +290,5 @@ public final class BenchLinkCommand implements VenationCommand {
         row.put("p99_ms", p99Ms);
         row.put("fsync_p50_ms", fsyncP50Ms);
         row.put("fsync_p99_ms", fsyncP99Ms);
-        return row;
-    }
-
-    private void line(final String format, final Object... arguments) {
-        if (!json) {
-            console.line(String.format(Locale.ROOT, format, arguments));
-        }
     }
 }

@@ -3,9 +3,7 @@ package io.venation.bench;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.cli.ChildJvm;
-import io.venation.cli.Console;
 import io.venation.cli.Interruption;
-import io.venation.cli.Json;
 import io.venation.cli.ReservedPorts;
 import io.venation.cli.VenationCommand;
 import io.venation.frame.LatticeFrame;
@@ -30,7 +28,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -86,8 +83,7 @@ public final class BenchNetworkCommand implements VenationCommand {
     private boolean json;
 
     private final SplittableRandom random = new SplittableRandom(12_288);
-    private final List<Map<String, Object>> rows = new ArrayList<>();
-    private Console console;
+    private BenchOutput output;
 
     /** Called by picocli. */
     public BenchNetworkCommand() {}
@@ -97,8 +93,8 @@ public final class BenchNetworkCommand implements VenationCommand {
         if (mebibytes < 1 || rounds < 1) {
             throw new ParameterException(spec.commandLine(), "--mib and --rounds must be at least 1");
         }
-        console = Console.of(spec);
-        line("%s", Machine.describe());
+        output = new BenchOutput(spec, json);
+        output.line("%s", Machine.describe());
         Interruption.defer();
         try (ProcessDirectory folder = ProcessDirectory.create(directory);
                 ReservedPorts ports = new ReservedPorts(0);
@@ -109,9 +105,7 @@ public final class BenchNetworkCommand implements VenationCommand {
             measureAbsence(folder.path(), nodes);
             measureFrames(folder.path(), nodes, server, ports.first());
         }
-        if (json) {
-            console.line(Json.of(rows));
-        }
+        output.finish();
         return 0;
     }
 
@@ -323,17 +317,7 @@ public final class BenchNetworkCommand implements VenationCommand {
 
     private void row(
             final String what, final String unit, final double value, final String text, final Object... arguments) {
-        line("%-30s %s", what, String.format(Locale.ROOT, text, arguments));
-        final Map<String, Object> row = new LinkedHashMap<>();
-        row.put("what", "network");
-        row.put("variant", what);
-        row.put(unit, value);
-        rows.add(row);
-    }
-
-    private void line(final String format, final Object... arguments) {
-        if (!json) {
-            console.line(String.format(Locale.ROOT, format, arguments));
-        }
+        output.line("%-30s %s", what, String.format(Locale.ROOT, text, arguments));
+        output.row("network", what).put(unit, value);
     }
 }

@@ -4,9 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.LatticePlane;
-import io.venation.cli.Console;
 import io.venation.cli.Interruption;
-import io.venation.cli.Json;
 import io.venation.cli.ReservedPorts;
 import io.venation.cli.VenationCommand;
 import io.venation.host.NodeClient;
@@ -18,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -89,9 +86,8 @@ public final class BenchNodesCommand implements VenationCommand {
     @Option(names = "--json", description = "Print a JSON array instead of text.")
     private boolean json;
 
-    private final List<Map<String, Object>> rows = new ArrayList<>();
     private final List<NodeClient> clients = new ArrayList<>();
-    private Console console;
+    private BenchOutput output;
     private Path folder;
     private int port;
     private int sentCount;
@@ -105,8 +101,8 @@ public final class BenchNodesCommand implements VenationCommand {
         requireAtLeast("--rounds", rounds, 1);
         requireAtLeast("--warm-up", warmUpCount, 0);
         requireAtLeast("--idle", idleSeconds, 0);
-        console = Console.of(spec);
-        line("%s", Machine.describe());
+        output = new BenchOutput(spec, json);
+        output.line("%s", Machine.describe());
         Interruption.defer();
         try (ProcessDirectory directory = ProcessDirectory.create(Path.of(System.getProperty("java.io.tmpdir")));
                 ReservedPorts ports = new ReservedPorts(0);
@@ -123,9 +119,7 @@ public final class BenchNodesCommand implements VenationCommand {
         } finally {
             CloseHelper.quietCloseAll(clients);
         }
-        if (json) {
-            console.line(Json.of(rows));
-        }
+        output.finish();
         return 0;
     }
 
@@ -252,23 +246,15 @@ public final class BenchNodesCommand implements VenationCommand {
 
     private void row(final String variant, final Spread ms) {
         final String range = String.format(Locale.ROOT, " (%.2f..%.2f)", ms.low(), ms.high());
-        row(variant, "p50_ms", ms.median(), "%.2f ms" + range);
-        rows.getLast().put("p50_ms_low", ms.low());
-        rows.getLast().put("p50_ms_high", ms.high());
+        final Map<String, Object> row = row(variant, "p50_ms", ms.median(), "%.2f ms" + range);
+        row.put("p50_ms_low", ms.low());
+        row.put("p50_ms_high", ms.high());
     }
 
-    private void row(final String variant, final String key, final double value, final String format) {
-        line("%-28s " + format, variant, value);
-        final Map<String, Object> row = new LinkedHashMap<>();
-        row.put("what", "nodes");
-        row.put("variant", variant);
+    private Map<String, Object> row(final String variant, final String key, final double value, final String format) {
+        output.line("%-28s " + format, variant, value);
+        final Map<String, Object> row = output.row("nodes", variant);
         row.put(key, value);
-        rows.add(row);
-    }
-
-    private void line(final String format, final Object... arguments) {
-        if (!json) {
-            console.line(String.format(Locale.ROOT, format, arguments));
-        }
+        return row;
     }
 }

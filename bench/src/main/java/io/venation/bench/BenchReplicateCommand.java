@@ -2,9 +2,7 @@ package io.venation.bench;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.cli.ChildJvm;
-import io.venation.cli.Console;
 import io.venation.cli.Interruption;
-import io.venation.cli.Json;
 import io.venation.cli.VenationCommand;
 import io.venation.nativehash.ProcessDirectory;
 import java.io.IOException;
@@ -12,9 +10,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import picocli.CommandLine.Command;
@@ -60,7 +56,7 @@ public final class BenchReplicateCommand implements VenationCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        final Console console = Console.of(spec);
+        final BenchOutput output = new BenchOutput(spec, json);
         Interruption.defer();
         try (ProcessDirectory folder = ProcessDirectory.create(directory)) {
             final Path source = folder.path().resolve("source");
@@ -68,9 +64,7 @@ public final class BenchReplicateCommand implements VenationCommand {
             fill(source);
             final double[] copySeconds = new double[rounds];
             final double[] replicateSeconds = new double[rounds];
-            if (!json) {
-                console.line(Machine.describe());
-            }
+            output.line("%s", Machine.describe());
             for (int round = 0; round < rounds; round++) {
                 clear(target);
                 final long startNs = System.nanoTime();
@@ -79,17 +73,14 @@ public final class BenchReplicateCommand implements VenationCommand {
                 copySeconds[round] = (System.nanoTime() - startNs) / 1e9;
                 clear(target);
                 replicateSeconds[round] = replicate(source, target);
-                if (!json) {
-                    console.line(String.format(
-                            Locale.ROOT,
-                            "round %d: cp + sync %.3f s, replicate %.3f s, ratio %.3f",
-                            round + 1,
-                            copySeconds[round],
-                            replicateSeconds[round],
-                            replicateSeconds[round] / copySeconds[round]));
-                }
+                output.line(
+                        "round %d: cp + sync %.3f s, replicate %.3f s, ratio %.3f",
+                        round + 1,
+                        copySeconds[round],
+                        replicateSeconds[round],
+                        replicateSeconds[round] / copySeconds[round]);
             }
-            report(console, copySeconds, replicateSeconds);
+            report(output, copySeconds, replicateSeconds);
         }
         return 0;
     }
@@ -118,32 +109,25 @@ public final class BenchReplicateCommand implements VenationCommand {
         return ((Number) summary.get("seconds")).doubleValue();
     }
 
-    private void report(final Console console, final double[] copySeconds, final double[] replicateSeconds) {
+    private void report(final BenchOutput output, final double[] copySeconds, final double[] replicateSeconds) {
         final double ratio =
                 Spread.of(replicateSeconds).median() / Spread.of(copySeconds).median();
         final double bytes = mebibytes * 1048576.0;
-        if (json) {
-            console.line(Json.of(
-                    List.of(row("peer:cp+sync", bytes, copySeconds), row("replicate", bytes, replicateSeconds))));
-        } else {
-            console.line(String.format(
-                    Locale.ROOT,
-                    "median of %d: cp + sync %.3f s, replicate %.3f s, ratio %.3f",
-                    rounds,
-                    Spread.of(copySeconds).median(),
-                    Spread.of(replicateSeconds).median(),
-                    ratio));
-        }
+        putTimes(output.row("replicate", "peer:cp+sync"), bytes, copySeconds);
+        putTimes(output.row("replicate", "replicate"), bytes, replicateSeconds);
+        output.line(
+                "median of %d: cp + sync %.3f s, replicate %.3f s, ratio %.3f",
+                rounds,
+                Spread.of(copySeconds).median(),
+                Spread.of(replicateSeconds).median(),
+                ratio);
+        output.finish();
     }
 
-    private static Map<String, Object> row(final String variant, final double bytes, final double[] seconds) {
-        final Map<String, Object> row = new LinkedHashMap<>();
-        row.put("what", "replicate");
-        row.put("variant", variant);
+    private static void putTimes(final Map<String, Object> row, final double bytes, final double[] seconds) {
         row.put("seconds", Spread.of(seconds).median());
         row.put("seconds_min", Arrays.stream(seconds).min().orElseThrow());
         row.put("seconds_max", Arrays.stream(seconds).max().orElseThrow());
         row.put("gb_per_s", bytes / Spread.of(seconds).median() / 1e9);
-        return row;
     }
 }

@@ -1,8 +1,6 @@
 package io.venation.bench;
 
-import io.venation.cli.Console;
 import io.venation.cli.Interruption;
-import io.venation.cli.Json;
 import io.venation.cli.VenationCommand;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
@@ -12,7 +10,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.BrokenBarrierException;
@@ -67,7 +64,7 @@ public final class BenchScalingCommand implements VenationCommand {
         for (final int count : threads) {
             require(count >= 1 && count <= 1_024, "--threads=" + count + ": must be in 1..1024");
         }
-        report(Console.of(spec), measure(threads, rounds, WARM_UP_NS, ROUND_NS), Machine.kernels());
+        report(measure(threads, rounds, WARM_UP_NS, ROUND_NS), Machine.kernels());
         return 0;
     }
 
@@ -156,14 +153,11 @@ public final class BenchScalingCommand implements VenationCommand {
         }
     }
 
-    private void report(final Console console, final Map<Integer, double[]> gbPerS, final String kernels) {
-        final List<Map<String, Object>> rows = new ArrayList<>();
-        if (!json) {
-            console.line(Machine.describe());
-            console.line("seal, 16 frames per call, " + kernels + ", " + rounds + " rounds");
-            console.line(String.format(
-                    Locale.ROOT, "%7s %9s %19s %7s %15s", "threads", "GB/s", "min..max", "ratio", "min..max"));
-        }
+    private void report(final Map<Integer, double[]> gbPerS, final String kernels) {
+        final BenchOutput output = new BenchOutput(spec, json);
+        output.line("%s", Machine.describe());
+        output.line("seal, 16 frames per call, %s, %d rounds", kernels, rounds);
+        output.line("%7s %9s %19s %7s %15s", "threads", "GB/s", "min..max", "ratio", "min..max");
         final double[] ofOneThread = gbPerS.get(1);
         gbPerS.forEach((count, ofCount) -> {
             final double[] ratios = new double[rounds];
@@ -171,7 +165,7 @@ public final class BenchScalingCommand implements VenationCommand {
             final double[] speeds = ofCount.clone();
             Arrays.sort(speeds);
             Arrays.sort(ratios);
-            final Map<String, Object> row = new LinkedHashMap<>();
+            final Map<String, Object> row = output.row();
             row.put("machine", Machine.describe());
             row.put("kernels", kernels);
             row.put("threads", count);
@@ -182,22 +176,16 @@ public final class BenchScalingCommand implements VenationCommand {
             row.put("ratio", ratios[rounds / 2]);
             row.put("ratio_min", ratios[0]);
             row.put("ratio_max", ratios[rounds - 1]);
-            rows.add(row);
-            if (!json) {
-                console.line(String.format(
-                        Locale.ROOT,
-                        "%7d %9.3f %9.3f..%-8.3f %7.3f %7.3f..%-6.3f",
-                        count,
-                        speeds[rounds / 2],
-                        speeds[0],
-                        speeds[rounds - 1],
-                        ratios[rounds / 2],
-                        ratios[0],
-                        ratios[rounds - 1]));
-            }
+            output.line(
+                    "%7d %9.3f %9.3f..%-8.3f %7.3f %7.3f..%-6.3f",
+                    count,
+                    speeds[rounds / 2],
+                    speeds[0],
+                    speeds[rounds - 1],
+                    ratios[rounds / 2],
+                    ratios[0],
+                    ratios[rounds - 1]);
         });
-        if (json) {
-            console.line(Json.of(rows));
-        }
+        output.finish();
     }
 }

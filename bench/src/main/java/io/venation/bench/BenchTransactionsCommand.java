@@ -2,7 +2,6 @@ package io.venation.bench;
 
 import io.venation.cli.Console;
 import io.venation.cli.Interruption;
-import io.venation.cli.Json;
 import io.venation.cli.ReservedPorts;
 import io.venation.cli.VenationCommand;
 import io.venation.nativehash.ProcessDirectory;
@@ -11,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
@@ -87,9 +85,8 @@ public final class BenchTransactionsCommand implements VenationCommand {
                     spec.commandLine(), "--seconds and --rounds must be above 0, and --warm-up at least 0");
         }
         final Console console = Console.of(spec);
-        if (!json) {
-            console.line(Machine.describe());
-        }
+        final BenchOutput output = new BenchOutput(spec, json);
+        output.line("%s", Machine.describe());
         Interruption.defer();
         try (ProcessDirectory folder = ProcessDirectory.create(directory);
                 ReservedPorts ports = new ReservedPorts(0, BankNodes.UDP_COUNT);
@@ -109,7 +106,7 @@ public final class BenchTransactionsCommand implements VenationCommand {
         }
         add("Zipf: transfers in all rounds", attempts.getTotalCount());
         add("Zipf: within " + ATTEMPT_GOAL + " attempts, %", attempts.getPercentileAtOrBelowValue(ATTEMPT_GOAL));
-        print(console);
+        print(output);
         return 0;
     }
 
@@ -146,27 +143,18 @@ public final class BenchTransactionsCommand implements VenationCommand {
         figures.computeIfAbsent(row, name -> new ArrayList<>()).add(value);
     }
 
-    private void print(final Console console) {
-        final List<Map<String, Object>> rows = new ArrayList<>();
+    private void print(final BenchOutput output) {
         figures.forEach((name, values) -> {
             values.sort(null);
             final double median = values.get(values.size() / 2);
-            final Map<String, Object> row = new LinkedHashMap<>();
-            row.put("what", "transactions");
-            row.put("variant", name);
+            final Map<String, Object> row = output.row("transactions", name);
             row.put("median", median);
             row.put("min", values.getFirst());
             row.put("max", values.getLast());
-            rows.add(row);
-            if (!json) {
-                final String range =
-                        " (" + Spread.digits(values.getFirst()) + " to " + Spread.digits(values.getLast()) + ")";
-                console.line(
-                        String.format(Locale.ROOT, "%-42s %,12.3f%s", name, median, values.size() > 1 ? range : ""));
-            }
+            final String range =
+                    " (" + Spread.digits(values.getFirst()) + " to " + Spread.digits(values.getLast()) + ")";
+            output.line("%-42s %,12.3f%s", name, median, values.size() > 1 ? range : "");
         });
-        if (json) {
-            console.line(Json.of(rows));
-        }
+        output.finish();
     }
 }

@@ -1,15 +1,10 @@
 package io.venation.bench;
 
-import io.venation.cli.Console;
 import io.venation.cli.Interruption;
-import io.venation.cli.Json;
 import io.venation.cli.VenationCommand;
 import io.venation.frame.LatticeFrame;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -45,22 +40,19 @@ abstract class ThroughputCommand implements VenationCommand {
     @Option(names = "--json", description = "Print a JSON array instead of a table.")
     private boolean json;
 
-    private Console console;
-    private final List<Map<String, Object>> rows = new ArrayList<>();
+    private BenchOutput output;
 
     @Override
     public final Integer call() throws IOException, InterruptedException, ExecutionException {
         if (rounds < 1 || millis < 1) {
             throw new ParameterException(spec.commandLine(), "--rounds and --millis must be at least 1");
         }
-        console = Console.of(spec);
-        line(Machine.describe());
-        line("%-34s %8s %15s %12s %9s", "", "GB/s", "min..max", "frames/s", "B/frame");
+        output = new BenchOutput(spec, json);
+        output.line("%s", Machine.describe());
+        output.line("%-34s %8s %15s %12s %9s", "", "GB/s", "min..max", "frames/s", "B/frame");
         Interruption.defer();
         measure();
-        if (json) {
-            console.line(Json.of(rows));
-        }
+        output.finish();
         return 0;
     }
 
@@ -75,9 +67,8 @@ abstract class ThroughputCommand implements VenationCommand {
             final boolean isSeal = figure.variant().equals(SEAL);
             final double framesPerS = figure.median() * 1e9 / LatticeFrame.LENGTH;
             medians.put(figure.variant(), figure.median());
-            final Map<String, Object> row = new LinkedHashMap<>();
-            row.put("what", isSeal ? SEAL : what);
-            row.put("variant", isSeal ? "one thread, in cache" : figure.variant());
+            final Map<String, Object> row =
+                    output.row(isSeal ? SEAL : what, isSeal ? "one thread, in cache" : figure.variant());
             row.put("setting", setting);
             row.put("gb_per_s", figure.median());
             row.put("gb_per_s_min", figure.min());
@@ -85,8 +76,7 @@ abstract class ThroughputCommand implements VenationCommand {
             row.put("rounds", rounds);
             row.put("frames_per_s", framesPerS);
             row.put("bytes_allocated_per_frame", figure.bytesAllocatedPerFrame());
-            rows.add(row);
-            line(
+            output.line(
                     "%-34s %8.3f %7.3f..%-6.3f %,12.0f %9.2f",
                     (isSeal ? SEAL : what + ' ' + figure.variant()) + ' ' + setting,
                     figure.median(),
@@ -95,14 +85,8 @@ abstract class ThroughputCommand implements VenationCommand {
                     framesPerS,
                     figure.bytesAllocatedPerFrame());
         }
-        line(
+        output.line(
                 "sealed: %.2f of raw, %.2f of sealing alone",
                 medians.get(SEALED) / medians.get(RAW), medians.get(SEALED) / medians.get(SEAL));
-    }
-
-    private void line(final String format, final Object... arguments) {
-        if (!json) {
-            console.line(String.format(Locale.ROOT, format, arguments));
-        }
     }
 }
