@@ -118,15 +118,11 @@ final class AeronClusterLedger implements MeasuredLedger {
                 .aeronDirectoryName(driver.aeronDirectoryName())
                 .ingressChannel(UDP)
                 .ingressEndpoints(IntStream.range(0, MEMBER_COUNT)
-                        .mapToObj(id -> id + "=" + host(id) + ":" + port)
+                        .mapToObj(id -> id + "=" + MemberProcesses.host(id) + ":" + port)
                         .collect(Collectors.joining(",")))
-                .egressChannel(UDP + "|endpoint=" + host(MEMBER_COUNT) + ":" + port)
+                .egressChannel(UDP + "|endpoint=" + MemberProcesses.host(MEMBER_COUNT) + ":" + port)
                 .egressListener((sessionId, timestamp, buffer, offset, length, header) -> answerCount++)
                 .messageTimeoutNs(TimeUnit.SECONDS.toNanos(30)));
-    }
-
-    private static String host(final int id) {
-        return "127.0.0." + (id + 2);
     }
 
     private static IdleStrategy idleStrategy() {
@@ -153,7 +149,7 @@ final class AeronClusterLedger implements MeasuredLedger {
         final Path folder = Path.of(args[0]);
         final int port = Integer.parseInt(args[1]);
         final int id = Integer.parseInt(args[2]);
-        final String archive = "aeron:udp?term-length=64k|endpoint=" + host(id) + ":" + port;
+        final String archive = "aeron:udp?term-length=64k|endpoint=" + MemberProcesses.host(id) + ":" + port;
         final AeronArchive.Context client =
                 new AeronArchive.Context().controlRequestChannel(IPC).controlResponseChannel(IPC);
         try (ProcessDirectory memory = ProcessDirectory.create(Path.of("/dev/shm"));
@@ -162,7 +158,7 @@ final class AeronClusterLedger implements MeasuredLedger {
                         .aeronDirectoryName(driver.aeronDirectoryName())
                         .archiveDir(folder.resolve("archive").toFile())
                         .controlChannel(archive)
-                        .replicationChannel("aeron:udp?endpoint=" + host(id) + ":0")
+                        .replicationChannel("aeron:udp?endpoint=" + MemberProcesses.host(id) + ":0")
                         .localControlChannel(IPC)
                         .recordingEventsEnabled(false)
                         .threadingMode(ArchiveThreadingMode.SHARED)
@@ -175,12 +171,12 @@ final class AeronClusterLedger implements MeasuredLedger {
                         .clusterMembers(IntStream.range(0, MEMBER_COUNT)
                                 .mapToObj(each -> each + ","
                                         + IntStream.of(port, port + 1, port + 2, port + 3, port)
-                                                .mapToObj(number -> host(each) + ":" + number)
+                                                .mapToObj(number -> MemberProcesses.host(each) + ":" + number)
                                                 .collect(Collectors.joining(",")))
                                 .collect(Collectors.joining("|")))
                         .clusterDir(folder.resolve("cluster").toFile())
                         .archiveContext(client.clone())
-                        .replicationChannel("aeron:udp?endpoint=" + host(id) + ":0")
+                        .replicationChannel("aeron:udp?endpoint=" + MemberProcesses.host(id) + ":0")
                         .logChannel("aeron:udp?term-length=1m")
                         .ingressChannel(UDP)
                         .egressChannel(UDP)

@@ -46,7 +46,7 @@ final class BankNodes implements AutoCloseable {
         node = launch(directory, "127.0.0.100:" + port, null);
         try {
             for (int i = 0; i < PROCESS_COUNT; i++) {
-                processes.start(folder.resolve("member-" + i).toString(), "127.0.0." + (i + 2) + ":" + port);
+                processes.start(folder.resolve("member-" + i).toString(), MemberProcesses.host(i) + ":" + port);
                 processes.tell(i, node.invite(INVITATION_MS).line());
             }
             final List<NodeId> members = new ArrayList<>();

@@ -1,8 +1,6 @@
 package io.venation.bench;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.EmbeddedDriver;
-import io.venation.cli.ChildJvm;
 import io.venation.cli.Interruption;
 import io.venation.cli.ReservedPorts;
 import io.venation.cli.VenationCommand;
@@ -19,7 +17,6 @@ import io.venation.store.RootedStore;
 import io.venation.store.StoreListener;
 import io.venation.store.StoreOptions;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -30,11 +27,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.stream.Stream;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -123,15 +118,15 @@ public final class BenchNetworkCommand implements VenationCommand {
         final String served = "127.0.0.1:" + (port + 5);
         final Map<String, double[]> seconds = new LinkedHashMap<>();
         for (int round = 0; round < rounds; round++) {
-            fill(file, mebibytes);
-            final String root = (String)
-                    venation("store", "put", file.toString(), "--store", source).get("root");
+            Machine.writeRandom(file, mebibytes, random);
+            final String root = (String) Machine.venation("store", "put", file.toString(), "--store", source)
+                    .get("root");
             if (round == 0) {
                 server.start("store", "serve", "--store", source, "--listen", served);
                 server.awaitReport(0, "until interrupted");
             }
             Machine.settle();
-            add(seconds, "snapshot sync", round, venation("snapshot", "sync", served, target.toString(), root));
+            add(seconds, "snapshot sync", round, Machine.venation("snapshot", "sync", served, target.toString(), root));
             Machine.run("rm", "-rf", target.toString());
             Machine.settle();
             add(seconds, "put", round, nodes.put(file));
@@ -168,25 +163,6 @@ public final class BenchNetworkCommand implements VenationCommand {
         final double[] times = Arrays.copyOf(seconds.getOrDefault(what, new double[0]), round + 1);
         times[round] = ((Number) report.get("seconds")).doubleValue();
         seconds.put(what, times);
-    }
-
-    /** Runs a command, and returns its report. */
-    static Map<String, Object> venation(final String... words) throws IOException, InterruptedException {
-        final List<String> command = ChildJvm.command(
-                "io.venation.cli.VenationMain",
-                Stream.concat(Stream.of(words), Stream.of("--json")).toArray(String[]::new));
-        return JSON.std.mapFrom(Machine.run(command.toArray(String[]::new)));
-    }
-
-    private void fill(final Path file, final int blockCount) throws IOException {
-        final byte[] block = new byte[1 << 20];
-        try (OutputStream out = Files.newOutputStream(file)) {
-            for (int i = 0; i < blockCount; i++) {
-                Interruption.require();
-                random.nextBytes(block);
-                out.write(block);
-            }
-        }
     }
 
     // ---- single frames
@@ -288,7 +264,7 @@ public final class BenchNetworkCommand implements VenationCommand {
         final long before = nodes.stored(away).frameCount();
         final long version = nodes.map().version();
         final Path file = folder.resolve("file");
-        fill(file, Math.max(1, mebibytes / 4));
+        Machine.writeRandom(file, Math.max(1, mebibytes / 4), random);
         nodes.kill(away);
         nodes.put(file);
         nodes.restart(away);

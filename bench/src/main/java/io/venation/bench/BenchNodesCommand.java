@@ -138,7 +138,7 @@ public final class BenchNodesCommand implements VenationCommand {
     private void grow(final MemberProcesses nodes, final int count) throws IOException, InterruptedException {
         for (int node = nodes.count(); node < count; node++) {
             final NodeDirectory directory = directory(node);
-            final String address = "127.0.0." + (node + 2) + ":" + port;
+            final String address = MemberProcesses.host(node) + ":" + port;
             final List<String> words = new ArrayList<>(
                     List.of("node", "start", "--dir=" + directory.path(), "--listen=" + address, "--page=0"));
             if (node > 0) {

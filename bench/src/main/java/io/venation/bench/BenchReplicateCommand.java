@@ -1,16 +1,12 @@
 package io.venation.bench;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-import io.venation.cli.ChildJvm;
 import io.venation.cli.Interruption;
 import io.venation.cli.VenationCommand;
 import io.venation.nativehash.ProcessDirectory;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import picocli.CommandLine.Command;
@@ -61,7 +57,7 @@ public final class BenchReplicateCommand implements VenationCommand {
         try (ProcessDirectory folder = ProcessDirectory.create(directory)) {
             final Path source = folder.path().resolve("source");
             final Path target = folder.path().resolve("target");
-            fill(source);
+            Machine.writeRandom(source, mebibytes, new SplittableRandom(12_288));
             final double[] copySeconds = new double[rounds];
             final double[] replicateSeconds = new double[rounds];
             output.line("%s", Machine.describe());
@@ -85,27 +81,13 @@ public final class BenchReplicateCommand implements VenationCommand {
         return 0;
     }
 
-    private void fill(final Path source) throws IOException {
-        final SplittableRandom random = new SplittableRandom(12_288);
-        final byte[] block = new byte[1 << 20];
-        try (OutputStream out = Files.newOutputStream(source)) {
-            for (int i = 0; i < mebibytes; i++) {
-                Interruption.require();
-                random.nextBytes(block);
-                out.write(block);
-            }
-        }
-    }
-
     private static void clear(final Path target) throws IOException, InterruptedException {
         Files.deleteIfExists(target);
         Machine.settle();
     }
 
     private static double replicate(final Path source, final Path target) throws IOException, InterruptedException {
-        final List<String> command = ChildJvm.command(
-                "io.venation.cli.VenationMain", "replicate", "--json", source.toString(), target.toString());
-        final Map<String, Object> summary = JSON.std.mapFrom(Machine.run(command.toArray(String[]::new)));
+        final Map<String, Object> summary = Machine.venation("replicate", source.toString(), target.toString());
         return ((Number) summary.get("seconds")).doubleValue();
     }
 

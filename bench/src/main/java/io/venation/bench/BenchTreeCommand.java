@@ -7,7 +7,6 @@ import io.venation.cli.VenationCommand;
 import io.venation.receipt.Digest;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -50,23 +49,10 @@ public final class BenchTreeCommand implements VenationCommand {
     @Option(names = "--json", description = "Print a JSON array instead of a table.")
     private boolean json;
 
-    private final Map<String, Figure> figures = new LinkedHashMap<>();
+    private final Map<String, StoreFigure> figures = new LinkedHashMap<>();
 
     /** Called by picocli. */
     public BenchTreeCommand() {}
-
-    /** Time and allocation of one operation in each round. Each round ran the operation {@code count} times. */
-    private record Figure(int count, double[] elapsedNs, double[] allocatedBytes) {
-        double nsPerItem(final double ofAll) {
-            final double[] sorted = elapsedNs.clone();
-            Arrays.sort(sorted);
-            return sorted[(int) Math.round(ofAll * (sorted.length - 1))] / count;
-        }
-
-        double bytesAllocatedPerItem() {
-            return Arrays.stream(allocatedBytes).min().orElseThrow() / count;
-        }
-    }
 
     @Override
     public Integer call() {
@@ -118,10 +104,8 @@ public final class BenchTreeCommand implements VenationCommand {
         work.run();
         final long elapsedNs = System.nanoTime() - startNs;
         if (round >= 0) {
-            final Figure figure =
-                    figures.computeIfAbsent(variant, v -> new Figure(count, new double[rounds], new double[rounds]));
-            figure.elapsedNs[round] = elapsedNs;
-            figure.allocatedBytes[round] = THREADS.getCurrentThreadAllocatedBytes() - allocatedBefore;
+            figures.computeIfAbsent(variant, v -> new StoreFigure("tree", variant, count, 0, rounds))
+                    .set(round, elapsedNs, THREADS.getCurrentThreadAllocatedBytes() - allocatedBefore);
         }
     }
 
@@ -141,25 +125,25 @@ public final class BenchTreeCommand implements VenationCommand {
                 Locale.ROOT,
                 "%-26s %,12.0f %,12.0f..%-,11.0f %12.3f %8.1f",
                 variant,
-                1e9 / figure.nsPerItem(0.5),
-                1e9 / figure.nsPerItem(1),
-                1e9 / figure.nsPerItem(0),
-                figure.nsPerItem(0.5) / 1e3,
-                figure.bytesAllocatedPerItem())));
+                1e9 / figure.nsEach(0.5),
+                1e9 / figure.nsEach(1),
+                1e9 / figure.nsEach(0),
+                figure.nsEach(0.5) / 1e3,
+                figure.bytesAllocatedEach())));
     }
 
-    private Map<String, Object> row(final String variant, final Figure figure, final long frames) {
+    private Map<String, Object> row(final String variant, final StoreFigure figure, final long frames) {
         final Map<String, Object> row = new LinkedHashMap<>();
         row.put("what", "tree");
         row.put("variant", variant);
         row.put("entries", entries);
         row.put("frames", frames);
         row.put("rounds", rounds);
-        row.put("per_s", 1e9 / figure.nsPerItem(0.5));
-        row.put("per_s_min", 1e9 / figure.nsPerItem(1));
-        row.put("per_s_max", 1e9 / figure.nsPerItem(0));
-        row.put("us_each", figure.nsPerItem(0.5) / 1e3);
-        row.put("bytes_allocated_each", figure.bytesAllocatedPerItem());
+        row.put("per_s", 1e9 / figure.nsEach(0.5));
+        row.put("per_s_min", 1e9 / figure.nsEach(1));
+        row.put("per_s_max", 1e9 / figure.nsEach(0));
+        row.put("us_each", figure.nsEach(0.5) / 1e3);
+        row.put("bytes_allocated_each", figure.bytesAllocatedEach());
         return row;
     }
 }

@@ -1,5 +1,7 @@
 package io.venation.bench;
 
+import com.fasterxml.jackson.jr.ob.JSON;
+import io.venation.cli.ChildJvm;
 import io.venation.cli.CommandFailure;
 import io.venation.cli.Interruption;
 import io.venation.hashing.FrameKernels;
@@ -8,12 +10,15 @@ import io.venation.tuning.HostFacts;
 import io.venation.tuning.Profile;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -91,6 +96,26 @@ final class Machine {
     /** Writes all cached data to the disks, so that the next measurement does not pay for earlier writes. */
     static void settle() throws IOException, InterruptedException {
         run("sync");
+    }
+
+    /** Writes a file of random bytes. */
+    static void writeRandom(final Path file, final int mebibytes, final SplittableRandom random) throws IOException {
+        final byte[] block = new byte[1 << 20];
+        try (OutputStream out = Files.newOutputStream(file)) {
+            for (int i = 0; i < mebibytes; i++) {
+                Interruption.require();
+                random.nextBytes(block);
+                out.write(block);
+            }
+        }
+    }
+
+    /** Runs {@code venation} with {@code --json} in a new JVM, and returns its report. */
+    static Map<String, Object> venation(final String... words) throws IOException, InterruptedException {
+        final List<String> command = ChildJvm.command(
+                "io.venation.cli.VenationMain",
+                Stream.concat(Stream.of(words), Stream.of("--json")).toArray(String[]::new));
+        return JSON.std.mapFrom(run(command.toArray(String[]::new)));
     }
 
     /**

@@ -36,6 +36,11 @@ final class MemberProcesses implements AutoCloseable {
         this.mainClass = mainClass;
     }
 
+    /** Returns the loopback address of a member. Each member has its own, so all can use the same ports. */
+    static String host(final int member) {
+        return "127.0.0." + (member + 2);
+    }
+
     /** Starts a process. Members count from 0. */
     void start(final String... arguments) throws IOException {
         final Path output = folder.resolve(members.size() + ".out");

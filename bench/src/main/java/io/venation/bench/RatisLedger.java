@@ -75,14 +75,10 @@ final class RatisLedger implements MeasuredLedger {
         final List<RaftPeer> peers = IntStream.range(0, MEMBER_COUNT)
                 .mapToObj(id -> RaftPeer.newBuilder()
                         .setId(String.valueOf(id))
-                        .setAddress(host(id) + ":" + port)
+                        .setAddress(MemberProcesses.host(id) + ":" + port)
                         .build())
                 .toList();
         return RaftGroup.valueOf(RaftGroupId.valueOf(new UUID(1, 1)), peers);
-    }
-
-    private static String host(final int id) {
-        return "127.0.0." + (id + 2);
     }
 
     /**
@@ -96,7 +92,7 @@ final class RatisLedger implements MeasuredLedger {
         final int port = Integer.parseInt(args[1]);
         final int id = Integer.parseInt(args[2]);
         final RaftProperties properties = new RaftProperties();
-        GrpcConfigKeys.Server.setHost(properties, host(id));
+        GrpcConfigKeys.Server.setHost(properties, MemberProcesses.host(id));
         GrpcConfigKeys.Server.setPort(properties, port);
         RaftServerConfigKeys.setStorageDir(properties, List.of(Path.of(args[0]).toFile()));
         try (RaftServer server = RaftServer.newBuilder()

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Time and allocation of one store operation in each round. */
+/** Time and allocation of one operation on a store or an ordered map in each round. */
 final class StoreFigure {
     static final String HEADING = String.format(
             Locale.ROOT,
@@ -60,13 +60,14 @@ final class StoreFigure {
         return this;
     }
 
-    private double nsEach(final double ofAll) {
+    /** Returns the time per operation in one round: 0 selects the fastest, 0.5 the median and 1 the slowest. */
+    double nsEach(final double ofAll) {
         final double[] sorted = elapsedNs.clone();
         Arrays.sort(sorted);
         return sorted[(int) Math.round(ofAll * (sorted.length - 1))] / count;
     }
 
-    private double bytesAllocatedEach() {
+    double bytesAllocatedEach() {
         return Arrays.stream(allocatedBytes).min().orElseThrow() / count;
     }
 

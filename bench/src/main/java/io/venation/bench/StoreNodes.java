@@ -48,7 +48,6 @@ final class StoreNodes implements AutoCloseable {
 
     private final boolean[] isRunning = new boolean[COUNT];
 
-    private int processCount;
     /** Roots of the stored files. */
     private final Set<String> files = new HashSet<>();
     /** Copies of all their frames. */
@@ -75,7 +74,7 @@ final class StoreNodes implements AutoCloseable {
 
     private String start(final int node, final String line) throws IOException, InterruptedException {
         processes.start(directory(node).toString(), address(node), String.valueOf(graceMs));
-        numbers[node] = processCount++;
+        numbers[node] = processes.count() - 1;
         isRunning[node] = true;
         processes.tell(numbers[node], line);
         return processes.awaitLine(numbers[node]);
@@ -97,7 +96,7 @@ final class StoreNodes implements AutoCloseable {
     }
 
     String address(final int node) {
-        return "127.0.0." + (node + 2) + ":" + port;
+        return MemberProcesses.host(node) + ":" + port;
     }
 
     private KeyDirectory keys(final int node) throws IOException {
@@ -198,7 +197,7 @@ final class StoreNodes implements AutoCloseable {
 
     /** Runs a command on the store of the network through a node, and returns its report. */
     Map<String, Object> run(final int node, final String... words) throws IOException, InterruptedException {
-        return BenchNetworkCommand.venation(Stream.concat(
+        return Machine.venation(Stream.concat(
                         Stream.of(words),
                         Stream.of(
                                 "--store",

@@ -109,7 +109,7 @@ final class VenationLedger implements MeasuredLedger {
     /** Starts a process that can become a member. Returns a line with which others can join its network. */
     private String start(final String line) throws IOException, InterruptedException {
         final int number = ids.size();
-        final String address = "127.0.0." + (number + 2) + ":" + port;
+        final String address = MemberProcesses.host(number) + ":" + port;
         processes.start(folder.resolve("member-" + number).toString(), address, String.valueOf(hasMap), trust.name());
         processes.tell(number, line);
         final String[] words = processes.awaitLine(number).split(" ", 2);
