@@ -8,9 +8,7 @@ import io.venation.host.NodeDirectory;
 import io.venation.host.Transactions;
 import io.venation.host.VenationNode;
 import io.venation.ledger.Epoch;
-import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
-import io.venation.security.TrustedNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -62,13 +60,9 @@ final class BankNodes implements AutoCloseable {
         }
     }
 
-    private static KeyDirectory keys(final Path directory) {
-        return new KeyDirectory(NodeDirectory.keysIn(directory), new char[0]);
-    }
-
     private static VenationNode launch(final Path directory, final String address, final Invitation invitation)
             throws IOException {
-        return VenationNode.launch(new NodeContext(new NodeDirectory(directory, keys(directory)))
+        return VenationNode.launch(new NodeContext(NodeDirectory.withoutPassword(directory))
                 .listen(address)
                 .invitation(invitation)
                 .ledger()
@@ -100,11 +94,10 @@ final class BankNodes implements AutoCloseable {
 
     /** Connects another application, which can end before the node. */
     Transactions connect() throws IOException {
-        final KeyDirectory keys = keys(directory);
-        final TrustedNode self = TrustedNode.unnamed(node.id(), List.of(), "");
-        keys.trustMembers(() -> List.of(self));
+        final NodeDirectory own = NodeDirectory.withoutPassword(directory);
+        final String self = own.trustSelf();
         return Transactions.connect(
-                () -> NodeClient.connect(node.address(), self.name(), keys), Throwable::printStackTrace);
+                () -> NodeClient.connect(node.address(), self, own.keys()), Throwable::printStackTrace);
     }
 
     @Override

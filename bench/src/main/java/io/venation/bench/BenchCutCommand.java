@@ -12,7 +12,6 @@ import io.venation.ledger.Ledger;
 import io.venation.ledger.OrderedMap;
 import io.venation.ledger.Outcome;
 import io.venation.nativehash.ProcessDirectory;
-import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -127,8 +126,7 @@ public final class BenchCutCommand implements VenationCommand {
     private void start(final Path folder, final CutNetwork network) throws IOException, InterruptedException {
         for (int number = 1; number <= MEMBER_COUNT + 1; number++) {
             final Path path = folder.resolve(String.valueOf(number));
-            nodes.add(VenationNode.launch(new NodeContext(
-                            new NodeDirectory(path, new KeyDirectory(NodeDirectory.keysIn(path), new char[0])))
+            nodes.add(VenationNode.launch(new NodeContext(NodeDirectory.withoutPassword(path))
                     .listen(network.listen(number))
                     .address(network.address(number))
                     .invitation(

@@ -10,8 +10,6 @@ import io.venation.cli.VenationCommand;
 import io.venation.host.NodeClient;
 import io.venation.host.NodeDirectory;
 import io.venation.nativehash.ProcessDirectory;
-import io.venation.security.KeyDirectory;
-import io.venation.security.TrustedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,8 +128,7 @@ public final class BenchNodesCommand implements VenationCommand {
     }
 
     private NodeDirectory directory(final int node) {
-        final Path path = folder.resolve("node-" + node);
-        return new NodeDirectory(path, new KeyDirectory(NodeDirectory.keysIn(path), new char[0]));
+        return NodeDirectory.withoutPassword(folder.resolve("node-" + node));
     }
 
     /** Starts nodes until {@code count} of them run, and waits until they know each other. */
@@ -147,8 +144,7 @@ public final class BenchNodesCommand implements VenationCommand {
             }
             nodes.start(words.toArray(String[]::new));
             nodes.awaitReport(node, " runs at ");
-            final TrustedNode self = TrustedNode.unnamed(directory.keys().key().id(), List.of(), "");
-            directory.keys().trustMembers(() -> List.of(self));
+            directory.trustSelf();
             clients.add(NodeClient.connect(address, null, directory.keys()));
         }
         final long startNs = System.nanoTime();

@@ -15,7 +15,6 @@ import io.venation.host.NodeDirectory;
 import io.venation.host.VenationNode;
 import io.venation.ledger.CertifiedMap;
 import io.venation.security.KeyDirectory;
-import io.venation.security.TrustedNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -100,10 +99,9 @@ final class StoreNodes implements AutoCloseable {
     }
 
     private KeyDirectory keys(final int node) throws IOException {
-        final KeyDirectory keys = new KeyDirectory(NodeDirectory.keysIn(directory(node)), new char[0]);
-        final TrustedNode self = TrustedNode.unnamed(keys.key().id(), List.of(), "");
-        keys.trustMembers(() -> List.of(self));
-        return keys;
+        final NodeDirectory own = NodeDirectory.withoutPassword(directory(node));
+        own.trustSelf();
+        return own.keys();
     }
 
     /** Opens the store of the network through a node. */
@@ -217,8 +215,7 @@ final class StoreNodes implements AutoCloseable {
         final Path directory = Path.of(args[0]);
         final BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
         final String line = input.readLine();
-        try (VenationNode node = VenationNode.launch(new NodeContext(
-                        new NodeDirectory(directory, new KeyDirectory(NodeDirectory.keysIn(directory), new char[0])))
+        try (VenationNode node = VenationNode.launch(new NodeContext(NodeDirectory.withoutPassword(directory))
                 .listen(args[1])
                 .invitation(line.isEmpty() ? null : Invitation.parse(line))
                 .store()

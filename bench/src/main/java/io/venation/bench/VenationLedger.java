@@ -13,9 +13,7 @@ import io.venation.ledger.OrderedMap;
 import io.venation.ledger.StateMachine;
 import io.venation.ledger.StateProof;
 import io.venation.receipt.Digest;
-import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
-import io.venation.security.TrustedNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -126,8 +124,7 @@ final class VenationLedger implements MeasuredLedger {
     private static VenationNode node(
             final Path directory, final String address, final String joinLine, final boolean hasMap)
             throws IOException {
-        return VenationNode.launch(new NodeContext(
-                        new NodeDirectory(directory, new KeyDirectory(NodeDirectory.keysIn(directory), new char[0])))
+        return VenationNode.launch(new NodeContext(NodeDirectory.withoutPassword(directory))
                 .listen(address)
                 .invitation(joinLine.isEmpty() ? null : Invitation.parse(joinLine))
                 .ledger(store -> hasMap ? new OrderedMap(store) : new Nothing(new OrderedMap(store)))
@@ -201,11 +198,8 @@ final class VenationLedger implements MeasuredLedger {
 
     /** Returns a certified state with its proof. */
     StateProof proof() throws IOException {
-        final Path directory = folder.resolve("client");
-        final KeyDirectory keys = new KeyDirectory(NodeDirectory.keysIn(directory), new char[0]);
-        final TrustedNode self = TrustedNode.unnamed(keys.key().id(), List.of(), "");
-        keys.trustMembers(() -> List.of(self));
-        try (NodeClient client = NodeClient.connect(node.address(), self.name(), keys)) {
+        final NodeDirectory own = NodeDirectory.withoutPassword(folder.resolve("client"));
+        try (NodeClient client = NodeClient.connect(node.address(), own.trustSelf(), own.keys())) {
             return client.state(true);
         }
     }

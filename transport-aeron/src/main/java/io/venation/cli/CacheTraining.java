@@ -149,8 +149,7 @@ final class CacheTraining {
             port = ports.first();
         }
         final String address = "127.0.0.1:" + port;
-        final NodeContext context = new NodeContext(
-                        new NodeDirectory(directory, new KeyDirectory(NodeDirectory.keysIn(directory), new char[0])))
+        final NodeContext context = new NodeContext(NodeDirectory.withoutPassword(directory))
                 .listen(address)
                 .address(address)
                 .invitation(invitation)

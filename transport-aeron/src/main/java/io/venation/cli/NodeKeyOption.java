@@ -26,7 +26,8 @@ final class NodeKeyOption {
     DistributedCAM connect(final Console console, final String address) throws IOException {
         Interruption.defer();
         final KeyDirectory keys = new PasswordOption().open(console, NodeDirectory.keysIn(directory));
-        return DistributedCAM.connect(
-                address, RunningNodeOption.trustSelf(new NodeDirectory(directory, keys), address), keys);
+        final NodeDirectory node = new NodeDirectory(directory, keys);
+        final String self = node.trustSelf();
+        return DistributedCAM.connect(address, node.hasAddress(address) ? self : null, keys);
     }
 }

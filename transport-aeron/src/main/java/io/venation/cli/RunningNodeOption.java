@@ -2,9 +2,7 @@ package io.venation.cli;
 
 import io.venation.host.NodeClient;
 import io.venation.host.NodeDirectory;
-import io.venation.security.TrustedNode;
 import java.io.IOException;
-import java.util.List;
 import picocli.CommandLine.Option;
 
 /** Defines the options that select a running node, and connects to it. */
@@ -25,20 +23,7 @@ class RunningNodeOption extends NodeOption {
     /** Connects with the key of a node. That key may do everything at the same node. */
     static NodeClient connect(final NodeDirectory directory, final String address, final boolean isSameNode)
             throws IOException {
-        final String self = trustSelf(directory);
+        final String self = directory.trustSelf();
         return NodeClient.connect(address, isSameNode ? self : null, directory.keys());
-    }
-
-    /** Lets a process connect to the node whose key it uses. Returns the name of that node. */
-    private static String trustSelf(final NodeDirectory directory) throws IOException {
-        final TrustedNode self = TrustedNode.unnamed(directory.keys().key().id(), List.of(), "");
-        directory.keys().trustMembers(() -> List.of(self));
-        return self.name();
-    }
-
-    /** Does the same. Returns null if another node has the address. */
-    static String trustSelf(final NodeDirectory directory, final String address) throws IOException {
-        final String self = trustSelf(directory);
-        return directory.hasAddress(address) ? self : null;
     }
 }

@@ -4,8 +4,6 @@ import io.venation.host.DistributedCAM;
 import io.venation.host.NodeClient;
 import io.venation.host.NodeClient.Delivery;
 import io.venation.host.NodeDirectory;
-import io.venation.security.KeyDirectory;
-import io.venation.security.TrustedNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +19,6 @@ final class TriedNode implements AutoCloseable {
     static final List<String> COMPILE_ON_DEMAND = List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining");
 
     private static final long START_NS = TimeUnit.SECONDS.toNanos(30);
-    private static final char[] NO_PASSWORD = {};
     /**
      * Several nodes share the processors of one machine, and run for a short time. The optimizing compiler would use most of it: with
      * two cores, five nodes would know each other after 8 instead of 5 s.
@@ -48,17 +45,13 @@ final class TriedNode implements AutoCloseable {
         this.number = number;
         this.path = path;
         this.listen = listen;
-        directory = new NodeDirectory(path, keys());
-    }
-
-    private KeyDirectory keys() {
-        return new KeyDirectory(NodeDirectory.keysIn(path), NO_PASSWORD);
+        directory = NodeDirectory.withoutPassword(path);
     }
 
     /** Deletes everything that the node has on its disk. The next start makes a new node. */
     void lose() {
         IoUtil.delete(path.toFile(), true);
-        directory = new NodeDirectory(path, keys());
+        directory = NodeDirectory.withoutPassword(path);
     }
 
     int number() {
@@ -176,10 +169,8 @@ final class TriedNode implements AutoCloseable {
 
     /** Opens the store of the network through this node. Any thread. */
     DistributedCAM store() throws IOException {
-        final KeyDirectory keys = keys();
-        final TrustedNode node = TrustedNode.unnamed(directory.keys().key().id(), List.of(), "");
-        keys.trustMembers(() -> List.of(node));
-        return DistributedCAM.connect(listen, node.name(), keys);
+        final NodeDirectory own = NodeDirectory.withoutPassword(path);
+        return DistributedCAM.connect(listen, own.trustSelf(), own.keys());
     }
 
     /** Returns the connection to the process. Waits until it answers. */

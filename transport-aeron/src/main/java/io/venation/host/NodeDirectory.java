@@ -93,6 +93,16 @@ public final class NodeDirectory {
         this.suffix = suffix;
     }
 
+    /**
+     * Describes a directory whose key has no password, for nodes that a trial or a benchmark starts.
+     *
+     * @param path of the directory, which need not exist.
+     * @return the directory.
+     */
+    public static NodeDirectory withoutPassword(final Path path) {
+        return new NodeDirectory(path, new KeyDirectory(keysIn(path), new char[0]));
+    }
+
     /** Returns this directory with the files of a named ledger, instead of those of the main ledger. */
     NodeDirectory of(final LedgerDefinition ledger) {
         return new NodeDirectory(
@@ -159,6 +169,19 @@ public final class NodeDirectory {
     /** Returns the key of the node, and the nodes that it trusts. */
     public KeyDirectory keys() {
         return keys;
+    }
+
+    /**
+     * Lets this process connect to the node whose key it uses. A running node must not share these {@link #keys}, because
+     * this call replaces the members that they trust.
+     *
+     * @return the name of that node.
+     * @throws IOException if the key cannot be read.
+     */
+    public String trustSelf() throws IOException {
+        final TrustedNode self = TrustedNode.unnamed(keys.key().id(), List.of(), "");
+        keys.trustMembers(() -> List.of(self));
+        return self.name();
     }
 
     /**
