@@ -12,11 +12,6 @@ final class B3sumFormat implements SumFormat {
     private static final int PREFIX_LENGTH = HEX_LENGTH + GAP.length();
 
     @Override
-    public String before(final String name) {
-        return SumFormat.escapeMark(name);
-    }
-
-    @Override
     public String after(final String name) {
         return GAP + SumFormat.escaped(RawText.wellFormed(name));
     }

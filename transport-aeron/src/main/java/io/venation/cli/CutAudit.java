@@ -2,7 +2,6 @@ package io.venation.cli;
 
 import io.venation.host.NodeClient;
 import io.venation.ledger.CertifiedMap;
-import io.venation.ledger.LedgerState;
 import io.venation.ledger.OrderedMap;
 import io.venation.ledger.WriteConflict;
 import java.io.IOException;
@@ -128,13 +127,7 @@ final class CutAudit {
     }
 
     private String check() throws IOException {
-        trial.await("all nodes know the same state", () -> {
-            final Set<LedgerState> states = new HashSet<>();
-            for (final TriedNode node : trial.nodes()) {
-                states.add(node.client().state(false).state());
-            }
-            return states.size() == 1;
-        });
+        trial.awaitSameState();
         for (final TriedNode node : trial.nodes()) {
             final String[] failure = {null};
             trial.await("node " + node.number() + " provides the map", () -> {

@@ -3,7 +3,6 @@ package io.venation.cli;
 import io.venation.cli.MapHistory.Event;
 import io.venation.host.NodeClient;
 import io.venation.ledger.CertifiedMap;
-import io.venation.ledger.LedgerState;
 import io.venation.ledger.MapProof;
 import io.venation.ledger.ReplicatedStateMachine;
 import io.venation.ledger.StateProof;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -79,13 +77,7 @@ final class LedgerAudit {
         for (final TriedNode node : nodes) {
             trial.awaitLedger(node);
         }
-        trial.await("all nodes know the same state", () -> {
-            final Set<LedgerState> states = new HashSet<>();
-            for (final TriedNode node : nodes) {
-                states.add(node.client().state(false).state());
-            }
-            return states.size() == 1;
-        });
+        trial.awaitSameState();
         final Set<String> keys = events.stream().map(Event::key).collect(Collectors.toCollection(TreeSet::new));
         for (final TriedNode node : nodes) {
             if (node.errors().contains(ReplicatedStateMachine.OTHER_STATE)) {

@@ -1,9 +1,6 @@
 package io.venation.cli;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code venation ledger}, which contains the commands for the map that the nodes of a network keep. */
 @Command(
@@ -32,18 +29,7 @@ import picocli.CommandLine.Spec;
             "  venation ledger create paris 10.0.0.1:40920 10.0.0.2:40920 10.0.0.3:40920",
             "  venation ledger put account/7 100 --ledger paris"
         })
-public final class LedgerCommand implements VenationCommand {
-    @Spec
-    private CommandSpec spec;
-
+public final class LedgerCommand extends CommandGroup {
     /** Creates the command for {@code ServiceLoader}. */
     public LedgerCommand() {}
-
-    @Override
-    public Integer call() {
-        throw new ParameterException(
-                spec.commandLine(),
-                "Missing command: one of "
-                        + String.join(", ", spec.subcommands().keySet()));
-    }
 }

@@ -2,6 +2,7 @@ package io.venation.cli;
 
 import io.venation.host.NodeClient;
 import io.venation.ledger.Epoch;
+import io.venation.ledger.LedgerState;
 import io.venation.ledger.MapProof;
 import io.venation.ledger.OrderedMap;
 import io.venation.ledger.StateProof;
@@ -13,8 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -102,13 +105,7 @@ class LedgerTrial extends Trial {
         }
     }
 
-    /** Starts the process of a node. Only node 1 has a page. */
     @Override
-    final void start(final TriedNode node, final String joinLine) throws IOException {
-        node.start(address(node), node.number() == 1 ? StatusPage.DEFAULT_PORT : 0, joinLine, options());
-    }
-
-    /** Returns more options of {@code venation node start}. */
     String[] options() {
         return new String[] {"--ledger", "--members", "manual"};
     }
@@ -118,6 +115,17 @@ class LedgerTrial extends Trial {
         await(
                 "node " + node.number() + " can use the ledger",
                 () -> node.client().state(true) != null);
+    }
+
+    /** Waits until all nodes know the same state of the ledger. */
+    final void awaitSameState() throws IOException {
+        await("all nodes know the same state", () -> {
+            final Set<LedgerState> states = new HashSet<>();
+            for (final TriedNode node : nodes()) {
+                states.add(node.client().state(false).state());
+            }
+            return states.size() == 1;
+        });
     }
 
     /** Waits until a request succeeds. Until then, nodes start or elect a leader. */

@@ -1,9 +1,6 @@
 package io.venation.cli;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code venation node}, which contains the commands for a node of a network. */
 @Command(
@@ -24,18 +21,7 @@ import picocli.CommandLine.Spec;
             "  venation node invite",
             "  venation node tell hello"
         })
-public final class NodeCommand implements VenationCommand {
-    @Spec
-    private CommandSpec spec;
-
+public final class NodeCommand extends CommandGroup {
     /** Creates the command for {@code ServiceLoader}. */
     public NodeCommand() {}
-
-    @Override
-    public Integer call() {
-        throw new ParameterException(
-                spec.commandLine(),
-                "Missing command: one of "
-                        + String.join(", ", spec.subcommands().keySet()));
-    }
 }

@@ -49,12 +49,6 @@ final class NodesTrial extends Trial {
                         nodes().getFirst().page()));
     }
 
-    /** Starts the process of a node. Only node 1 has a page. */
-    @Override
-    void start(final TriedNode node, final String joinLine) throws IOException {
-        node.start(address(node), node.number() == 1 ? StatusPage.DEFAULT_PORT : 0, joinLine);
-    }
-
     @Override
     String audit(final long seed, final Duration duration) throws IOException {
         return new NodesAudit(this, seed).run(duration);

@@ -15,11 +15,6 @@ final class Sha3sumFormat implements SumFormat {
             Pattern.compile("[ \\t]*(\\\\?)(\\p{XDigit}{64})[ \\t][ *](.+)", Pattern.DOTALL);
 
     @Override
-    public String before(final String name) {
-        return SumFormat.escapeMark(name);
-    }
-
-    @Override
     public String after(final String name) {
         return "  " + SumFormat.escaped(name);
     }

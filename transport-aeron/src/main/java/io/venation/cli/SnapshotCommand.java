@@ -1,9 +1,6 @@
 package io.venation.cli;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code venation snapshot}, which contains the commands for snapshots. */
 @Command(
@@ -25,18 +22,7 @@ import picocli.CommandLine.Spec;
             "  venation snapshot create monday docs --store /srv/store",
             "  venation snapshot restore monday /tmp/monday --store /srv/store"
         })
-public final class SnapshotCommand implements VenationCommand {
-    @Spec
-    private CommandSpec spec;
-
+public final class SnapshotCommand extends CommandGroup {
     /** Creates the command for {@code ServiceLoader}. */
     public SnapshotCommand() {}
-
-    @Override
-    public Integer call() {
-        throw new ParameterException(
-                spec.commandLine(),
-                "Missing command: one of "
-                        + String.join(", ", spec.subcommands().keySet()));
-    }
 }

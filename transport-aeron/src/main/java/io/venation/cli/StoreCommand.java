@@ -1,9 +1,6 @@
 package io.venation.cli;
 
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Implements {@code venation store}, which contains the commands for stores. */
 @Command(
@@ -28,18 +25,7 @@ import picocli.CommandLine.Spec;
             "  venation store put docs --store /srv/store",
             "  venation store ls --store /srv/store"
         })
-public final class StoreCommand implements VenationCommand {
-    @Spec
-    private CommandSpec spec;
-
+public final class StoreCommand extends CommandGroup {
     /** Creates the command for {@code ServiceLoader}. */
     public StoreCommand() {}
-
-    @Override
-    public Integer call() {
-        throw new ParameterException(
-                spec.commandLine(),
-                "Missing command: one of "
-                        + String.join(", ", spec.subcommands().keySet()));
-    }
 }

@@ -15,9 +15,6 @@ sealed interface SumFormat permits B3sumFormat, Sha3sumFormat {
         byte[] of(String name) throws IOException;
     }
 
-    /** Returns the text before the sum of a file. */
-    String before(String name);
-
     /** Returns the text after the sum of a file. */
     String after(String name);
 
@@ -29,7 +26,7 @@ sealed interface SumFormat permits B3sumFormat, Sha3sumFormat {
 
     /** Prints the line of an input: the sum in hexadecimal and the name, or only the sum if the name is null. */
     default void print(final InputDigest digest, final long length, final String name, final Console console) {
-        final StringBuilder line = new StringBuilder(name == null ? "" : before(name));
+        final StringBuilder line = new StringBuilder(name == null ? "" : escapeMark(name));
         digest.output(length, piece -> {
             line.append(HexFormat.of().formatHex(piece));
             if (line.length() > 1 << 16) {
@@ -46,7 +43,7 @@ sealed interface SumFormat permits B3sumFormat, Sha3sumFormat {
     }
 
     /** Returns the backslash that marks a line with an escaped name, or an empty string. */
-    static String escapeMark(final String name) {
+    private static String escapeMark(final String name) {
         return name.indexOf('\\') >= 0 || name.indexOf('\n') >= 0 ? "\\" : "";
     }
 

@@ -60,8 +60,15 @@ abstract class Trial implements AutoCloseable {
     /** Starts all processes together, and waits until they have found each other. */
     abstract void start() throws IOException;
 
-    /** Starts the process of a node, and returns at once. */
-    abstract void start(TriedNode node, String joinLine) throws IOException;
+    /** Starts the process of a node, and returns at once. Only node 1 has a page. */
+    final void start(final TriedNode node, final String joinLine) throws IOException {
+        node.start(address(node), node.number() == 1 ? StatusPage.DEFAULT_PORT : 0, joinLine, options());
+    }
+
+    /** Returns more options of {@code venation node start}. */
+    String[] options() {
+        return new String[0];
+    }
 
     /** Starts all processes. Node 1 founds the network, and the others join it. */
     final void startAll() throws IOException {
