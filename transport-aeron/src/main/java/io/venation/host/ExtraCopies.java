@@ -254,8 +254,7 @@ final class ExtraCopies implements ConnectionHandler, AutoCloseable {
             }
             case ReadFramesDecoder.TEMPLATE_ID -> {
                 final ReadFramesDecoder request = new ReadFramesDecoder().wrapAndApplyHeader(message, 0, header);
-                final List<Digest> frames = FrameMessages.digests(
-                        request.digestsLength(), FrameTransfers.REQUEST_LIMIT, request::getDigests);
+                final List<Digest> frames = FrameMessages.wanted(request);
                 inbox.add(this, length, () -> provide(frames));
             }
             default -> {

@@ -91,12 +91,6 @@ final class FrameChecks {
                         .missing(missing == null ? 0 : missing));
     }
 
-    static Digest node(final CheckFramesDecoder request) {
-        final byte[] node = new byte[DIGEST_LENGTH];
-        request.getNode(node, 0, node.length);
-        return Digest.read(node, 0);
-    }
-
     static List<Digest> frames(final CheckFramesDecoder request) {
         return FrameMessages.digests(request.digestsLength(), REQUEST_LIMIT, request::getDigests);
     }

@@ -193,7 +193,7 @@ class FrameMessages {
                 case CheckFramesDecoder.TEMPLATE_ID -> {
                     final CheckFramesDecoder request = new CheckFramesDecoder().wrapAndApplyHeader(message, 0, header);
                     final long id = request.id();
-                    final Digest node = FrameChecks.node(request);
+                    final Digest node = NodeClient.digest(request::getNode);
                     final boolean isQuick = request.isQuick() == BooleanType.T;
                     final List<Digest> wanted = FrameChecks.frames(request);
                     final Semaphore room = checkRooms.computeIfAbsent(from, key -> new Semaphore(CHECK_LIMIT));
@@ -242,7 +242,7 @@ class FrameMessages {
     /** Sends frames to another node or to a user. */
     private void provide(final Digest from, final MessageOutput output, final ReadFramesDecoder request) {
         final boolean isLocal = request.isLocal() == BooleanType.T;
-        final List<Digest> wanted = digests(request.digestsLength(), FrameTransfers.REQUEST_LIMIT, request::getDigests);
+        final List<Digest> wanted = wanted(request);
         final Semaphore room = answerRooms.computeIfAbsent(from, key -> new Semaphore(ANSWER_LIMIT));
         if (wanted.isEmpty() || !OfferedFrames.acquire(room, wanted.size())) {
             return;
@@ -330,6 +330,11 @@ class FrameMessages {
             wanted.add(Digest.read(digests, offset));
         }
         return wanted;
+    }
+
+    /** Reads the digests of the frames that a request asks for. */
+    static List<Digest> wanted(final ReadFramesDecoder request) {
+        return digests(request.digestsLength(), FrameTransfers.REQUEST_LIMIT, request::getDigests);
     }
 
     private static void send(final MessageOutput output, final long id, final Stored stored, final Throwable error) {

@@ -195,10 +195,7 @@ final class GuestAdmission {
             }
             case ReadFramesDecoder.TEMPLATE_ID -> {
                 final ReadFramesDecoder request = new ReadFramesDecoder().wrapAndApplyHeader(message, 0, header);
-                sendFrames(
-                        output,
-                        FrameMessages.digests(
-                                request.digestsLength(), FrameTransfers.REQUEST_LIMIT, request::getDigests));
+                sendFrames(output, FrameMessages.wanted(request));
             }
             case ListFramesDecoder.TEMPLATE_ID -> {
                 final ListFramesDecoder request = new ListFramesDecoder().wrapAndApplyHeader(message, 0, header);

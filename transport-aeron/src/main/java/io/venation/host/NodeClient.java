@@ -66,6 +66,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.sbe.MessageDecoderFlyweight;
 import org.agrona.sbe.MessageEncoderFlyweight;
 
 /** Controls a running node from another process. One request at a time. Thread-safe. */
@@ -241,8 +242,8 @@ public final class NodeClient implements AutoCloseable {
                 .putRequest(content, 0, content.length));
     }
 
-    /** Waits for an answer with a template. */
-    private UnsafeBuffer answer(final int templateId, final long timeoutMs) throws IOException {
+    /** Waits for an answer with the template of the decoder. Returns the decoder, which wraps the answer. */
+    private <T extends MessageDecoderFlyweight> T answer(final T decoder, final long timeoutMs) throws IOException {
         final UnsafeBuffer message;
         try {
             message = new UnsafeBuffer(answers.next(byte[].class, timeoutMs));
@@ -254,10 +255,11 @@ public final class NodeClient implements AutoCloseable {
         if (header.templateId() == FailureDecoder.TEMPLATE_ID) {
             throw new IOException(text(new FailureDecoder().wrapAndApplyHeader(message, 0, header)));
         }
-        if (header.templateId() != templateId) {
+        if (header.templateId() != decoder.sbeTemplateId()) {
             throw new IOException("the node has sent an unexpected answer. Does it run another version?");
         }
-        return message;
+        decoder.wrap(message, MessageHeaderDecoder.ENCODED_LENGTH, header.blockLength(), header.version());
+        return decoder;
     }
 
     static String text(final FailureDecoder failure) {
@@ -275,16 +277,14 @@ public final class NodeClient implements AutoCloseable {
                 .putSecret(secret, 0, secret.length)
                 .usesStore(context.usesStore ? BooleanType.T : BooleanType.F)
                 .trustsNobody(context.ledgerTrust == Epoch.Trust.NOBODY ? BooleanType.T : BooleanType.F));
-        final UnsafeBuffer joined = answer(JoinedDecoder.TEMPLATE_ID, ANSWER_MS);
-        final JoinedDecoder decoder = new JoinedDecoder().wrapAndApplyHeader(joined, 0, new MessageHeaderDecoder());
+        final JoinedDecoder decoder = answer(new JoinedDecoder(), ANSWER_MS);
         return new Founding(digest(decoder::getFounder), digest(decoder::getNonce));
     }
 
     /** Asks for the work that makes this node a guest. */
     synchronized Work work() throws IOException {
         send((buffer, header) -> new GetWorkEncoder().wrapAndApplyHeader(buffer, 0, header));
-        final WorkDecoder work = new WorkDecoder()
-                .wrapAndApplyHeader(answer(WorkDecoder.TEMPLATE_ID, ANSWER_MS), 0, new MessageHeaderDecoder());
+        final WorkDecoder work = answer(new WorkDecoder(), ANSWER_MS);
         return new Work(digest(work::getNetwork), digest(work::getBeacon), work.day());
     }
 
@@ -302,7 +302,7 @@ public final class NodeClient implements AutoCloseable {
                 .wrapAndApplyHeader(buffer, 0, header)
                 .putBeacon(bytes, 0, bytes.length)
                 .nonce(nonce));
-        answer(AdmittedDecoder.TEMPLATE_ID, ANSWER_MS);
+        answer(new AdmittedDecoder(), ANSWER_MS);
     }
 
     /**
@@ -321,8 +321,7 @@ public final class NodeClient implements AutoCloseable {
         final ByteArrayOutputStream text = new ByteArrayOutputStream();
         boolean isLast;
         do {
-            final StatusDecoder part = new StatusDecoder()
-                    .wrapAndApplyHeader(answer(StatusDecoder.TEMPLATE_ID, timeoutMs), 0, new MessageHeaderDecoder());
+            final StatusDecoder part = answer(new StatusDecoder(), timeoutMs);
             isLast = part.isLast() == BooleanType.T;
             final byte[] bytes = new byte[part.textLength()];
             part.getText(bytes, 0, bytes.length);
@@ -344,9 +343,7 @@ public final class NodeClient implements AutoCloseable {
                 .wrapAndApplyHeader(buffer, 0, header)
                 .deadlineMs(deadlineMs)
                 .putData(data, 0, data.length));
-        final ToldDecoder told = new ToldDecoder()
-                .wrapAndApplyHeader(
-                        answer(ToldDecoder.TEMPLATE_ID, deadlineMs + ANSWER_MS), 0, new MessageHeaderDecoder());
+        final ToldDecoder told = answer(new ToldDecoder(), deadlineMs + ANSWER_MS);
         final int liveCount = (int) told.liveCount();
         final int deliveredCount = (int) told.deliveredCount();
         final long durationNs = told.durationNs();
@@ -362,11 +359,10 @@ public final class NodeClient implements AutoCloseable {
      * @throws IOException if the node does not answer, does not allow it, or does not know the other node.
      */
     public synchronized void remove(final NodeId node) throws IOException {
-        final byte[] id = new byte[ReceiptLayout.DIGEST_LENGTH];
-        node.digest().write(id, 0);
+        final byte[] id = FrameMessages.encode(List.of(node.digest()));
         send((buffer, header) ->
                 new RemoveEncoder().wrapAndApplyHeader(buffer, 0, header).putNode(id, 0, id.length));
-        answer(RemovedDecoder.TEMPLATE_ID, ANSWER_MS);
+        answer(new RemovedDecoder(), ANSWER_MS);
     }
 
     /**
@@ -427,11 +423,7 @@ public final class NodeClient implements AutoCloseable {
                 .trustsNobody(trust == Epoch.Trust.NOBODY ? BooleanType.T : BooleanType.F)
                 .putNodes(ids, 0, ids.length)
                 .putName(text, 0, text.length));
-        return new LedgerCreatedDecoder()
-                .wrapAndApplyHeader(
-                        answer(LedgerCreatedDecoder.TEMPLATE_ID, Requests.MEMBERS_MS + ANSWER_MS),
-                        0,
-                        new MessageHeaderDecoder())
+        return answer(new LedgerCreatedDecoder(), Requests.MEMBERS_MS + ANSWER_MS)
                 .missingCount();
     }
 
@@ -465,16 +457,11 @@ public final class NodeClient implements AutoCloseable {
      * @throws UncheckedIOException if the node does not answer, does not allow it, or cannot find the frame.
      */
     public synchronized byte[] frame(final Digest digest) {
-        final byte[] bytes = new byte[ReceiptLayout.DIGEST_LENGTH];
-        digest.write(bytes, 0);
+        final byte[] bytes = FrameMessages.encode(List.of(digest));
         try {
             sendToLedger((buffer, header) ->
                     new GetFrameEncoder().wrapAndApplyHeader(buffer, 0, header).putDigest(bytes, 0, bytes.length));
-            final StateFrameDecoder answer = new StateFrameDecoder()
-                    .wrapAndApplyHeader(
-                            answer(StateFrameDecoder.TEMPLATE_ID, Requests.LEDGER_MS + ANSWER_MS),
-                            0,
-                            new MessageHeaderDecoder());
+            final StateFrameDecoder answer = answer(new StateFrameDecoder(), Requests.LEDGER_MS + ANSWER_MS);
             final byte[] frame = new byte[LatticeFrame.LENGTH];
             answer.getFrame(frame, 0, frame.length);
             if (!Digest.of(frame).equals(digest)) {
@@ -498,11 +485,7 @@ public final class NodeClient implements AutoCloseable {
     public synchronized Submission submit(final byte... command) throws IOException {
         sendToLedger((buffer, header) ->
                 new SubmitEncoder().wrapAndApplyHeader(buffer, 0, header).putCommand(command, 0, command.length));
-        final SubmittedDecoder submitted = new SubmittedDecoder()
-                .wrapAndApplyHeader(
-                        answer(SubmittedDecoder.TEMPLATE_ID, Requests.LEDGER_MS + ANSWER_MS),
-                        0,
-                        new MessageHeaderDecoder());
+        final SubmittedDecoder submitted = answer(new SubmittedDecoder(), Requests.LEDGER_MS + ANSWER_MS);
         final byte[] result = new byte[submitted.resultLength()];
         submitted.getResult(result, 0, result.length);
         return new Submission(
@@ -519,11 +502,7 @@ public final class NodeClient implements AutoCloseable {
      */
     public synchronized int putProvisional(final byte[] key, final byte[] value) throws IOException {
         sendToLedger((buffer, header) -> ProvisionalRequests.put(buffer, header, key, value));
-        return (int) new ProvisionalPutDecoder()
-                .wrapAndApplyHeader(
-                        answer(ProvisionalPutDecoder.TEMPLATE_ID, Requests.LEDGER_MS + ANSWER_MS),
-                        0,
-                        new MessageHeaderDecoder())
+        return (int) answer(new ProvisionalPutDecoder(), Requests.LEDGER_MS + ANSWER_MS)
                 .nodeCount();
     }
 
@@ -554,11 +533,7 @@ public final class NodeClient implements AutoCloseable {
                 .wrapAndApplyHeader(buffer, 0, header)
                 .trustsNobody(trust == Epoch.Trust.NOBODY ? BooleanType.T : BooleanType.F)
                 .putNodes(ids, 0, ids.length));
-        return new MembersReplacedDecoder()
-                .wrapAndApplyHeader(
-                        answer(MembersReplacedDecoder.TEMPLATE_ID, Requests.MEMBERS_MS + ANSWER_MS),
-                        0,
-                        new MessageHeaderDecoder())
+        return answer(new MembersReplacedDecoder(), Requests.MEMBERS_MS + ANSWER_MS)
                 .missingCount();
     }
 
@@ -578,11 +553,7 @@ public final class NodeClient implements AutoCloseable {
                 .wrapAndApplyHeader(buffer, 0, header)
                 .isConfirmed(isConfirmed ? BooleanType.T : BooleanType.F)
                 .putNodes(ids, 0, ids.length));
-        final RecoveredDecoder answer = new RecoveredDecoder()
-                .wrapAndApplyHeader(
-                        answer(RecoveredDecoder.TEMPLATE_ID, Requests.MEMBERS_MS + ANSWER_MS),
-                        0,
-                        new MessageHeaderDecoder());
+        final RecoveredDecoder answer = answer(new RecoveredDecoder(), Requests.MEMBERS_MS + ANSWER_MS);
         final byte[] members = new byte[answer.membersLength()];
         answer.getMembers(members, 0, members.length);
         final byte[] lost = new byte[answer.lostLength()];

@@ -119,10 +119,7 @@ final class PeerFrames implements FrameSource {
     /** Requests frames from a node. Returns false if the node does not answer. */
     private boolean request(
             final Digest node, final List<Digest> wanted, final Map<Digest, Integer> missing, final Sink sink) {
-        final byte[] digests = new byte[wanted.size() * DIGEST_LENGTH];
-        for (int i = 0; i < wanted.size(); i++) {
-            wanted.get(i).write(digests, i * DIGEST_LENGTH);
-        }
+        final byte[] digests = FrameMessages.encode(wanted);
         answers.clear();
         waiting.clear();
         waiting.addAll(wanted);

@@ -243,8 +243,7 @@ final class RemoteStore implements StoreAccess, ConnectionHandler {
             }
             case ReadFramesDecoder.TEMPLATE_ID -> {
                 final ReadFramesDecoder request = new ReadFramesDecoder().wrapAndApplyHeader(message, 0, header);
-                final List<Digest> wanted = FrameMessages.digests(
-                        request.digestsLength(), FrameTransfers.REQUEST_LIMIT, request::getDigests);
+                final List<Digest> wanted = FrameMessages.wanted(request);
                 sender.execute(() -> provide(wanted));
             }
             case FramesReadDecoder.TEMPLATE_ID ->

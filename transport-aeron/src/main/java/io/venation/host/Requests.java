@@ -177,18 +177,13 @@ final class Requests {
             case TellDecoder.TEMPLATE_ID -> {
                 final TellDecoder tell = new TellDecoder().wrapAndApplyHeader(message, 0, header);
                 final long deadlineMs = tell.deadlineMs();
-                final int length = tell.dataLength();
-                if (length < 0 || length > Payload.LENGTH_LIMIT) {
-                    throw new IOException("length=" + length + ": must be at most " + Payload.LENGTH_LIMIT);
-                }
-                final byte[] data = new byte[length];
-                tell.getData(data, 0, length);
+                final byte[] data = bytes(tell.dataLength(), Payload.LENGTH_LIMIT, tell::getData);
                 yield () -> tell(output, Payload.of(data), deadlineMs);
             }
             case RemoveDecoder.TEMPLATE_ID -> {
-                final byte[] removed = new byte[ReceiptLayout.DIGEST_LENGTH];
-                new RemoveDecoder().wrapAndApplyHeader(message, 0, header).getNode(removed, 0, removed.length);
-                yield () -> remove(output, Digest.read(removed, 0));
+                final RemoveDecoder request = new RemoveDecoder().wrapAndApplyHeader(message, 0, header);
+                final Digest removed = NodeClient.digest(request::getNode);
+                yield () -> remove(output, removed);
             }
             case GetStateDecoder.TEMPLATE_ID,
                     GetFrameDecoder.TEMPLATE_ID,
@@ -399,11 +394,7 @@ final class Requests {
 
     /** Encodes the ids of nodes, for {@link #ids}. */
     static byte[] bytes(final List<NodeId> nodes) {
-        final byte[] bytes = new byte[nodes.size() * ReceiptLayout.DIGEST_LENGTH];
-        for (int i = 0; i < nodes.size(); i++) {
-            nodes.get(i).digest().write(bytes, i * ReceiptLayout.DIGEST_LENGTH);
-        }
-        return bytes;
+        return FrameMessages.encode(nodes.stream().map(NodeId::digest).toList());
     }
 
     private static void recover(
@@ -587,10 +578,8 @@ final class Requests {
                             + directory.keys().option());
             return; // the connection is older than the removal
         }
-        final byte[] founder = new byte[ReceiptLayout.DIGEST_LENGTH];
-        final byte[] nonce = new byte[ReceiptLayout.DIGEST_LENGTH];
-        node.founding().founder().write(founder, 0);
-        node.founding().nonce().write(nonce, 0);
+        final byte[] founder = FrameMessages.encode(List.of(node.founding().founder()));
+        final byte[] nonce = FrameMessages.encode(List.of(node.founding().nonce()));
         send(
                 output,
                 (buffer, header) -> new JoinedEncoder()
