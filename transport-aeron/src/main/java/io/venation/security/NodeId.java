@@ -56,7 +56,7 @@ public final class NodeId {
      * @return the id.
      */
     public static NodeId of(final byte[] publicKey) {
-        return new NodeId(hash(publicKey, 0));
+        return new NodeId(hash(publicKey));
     }
 
     /**
@@ -126,17 +126,17 @@ public final class NodeId {
         return id;
     }
 
-    private static byte[] hash(final byte[] input, final int offset) {
+    private static byte[] hash(final byte[] input) {
         synchronized (HASHER) {
             HASHER.reset();
-            HASHER.update(input, offset, input.length - offset);
+            HASHER.update(input, 0, input.length);
             return HASHER.digest();
         }
     }
 
     private byte[] checked() {
         final byte[] checked = Arrays.copyOf(bytes, LENGTH + CHECK_LENGTH);
-        System.arraycopy(hash(bytes, 0), 0, checked, LENGTH, CHECK_LENGTH);
+        System.arraycopy(hash(bytes), 0, checked, LENGTH, CHECK_LENGTH);
         return checked;
     }
 

@@ -81,11 +81,6 @@ final class ServerSession extends Session {
     }
 
     @Override
-    boolean hasHandshake() {
-        return version != 0;
-    }
-
-    @Override
     void onHandshake(final MessageHeaderDecoder header, final DirectBuffer buffer, final int offset) {
         if (header.templateId() != OpenRequestDecoder.TEMPLATE_ID) {
             throw new SessionException(FailureCode.PROTOCOL_VIOLATION, "the first message is not a handshake");

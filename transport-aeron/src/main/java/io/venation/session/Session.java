@@ -103,7 +103,9 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     abstract void onHandshake(MessageHeaderDecoder header, DirectBuffer buffer, int offset);
 
     /** Returns whether the handshake message of the peer has arrived. */
-    abstract boolean hasHandshake();
+    final boolean hasHandshake() {
+        return version != 0;
+    }
 
     /**
      * Returns the address of the peer.

@@ -1,9 +1,8 @@
 package io.venation.transfer;
 
+import io.venation.frame.OffHeap;
 import io.venation.hashing.Blake3;
 import io.venation.hashing.FrameKernels;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -11,7 +10,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  * is not read again. One thread; allocates nothing after construction.
  */
 final class FileHash {
-    private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
     private static final int LIMIT = 64;
 
     private final Blake3 hasher;
@@ -36,13 +34,7 @@ final class FileHash {
      */
     void add(final long address, final long stride, final int count) {
         for (int i = 0; i < count; i++) {
-            MemorySegment.copy(
-                    MEMORY,
-                    ValueLayout.JAVA_BYTE,
-                    address + i * stride,
-                    scratch,
-                    i * FrameKernels.DIGEST_LENGTH,
-                    FrameKernels.DIGEST_LENGTH);
+            OffHeap.get(address + i * stride, scratch, i * FrameKernels.DIGEST_LENGTH, FrameKernels.DIGEST_LENGTH);
         }
         hasher.update(scratch, 0, count * FrameKernels.DIGEST_LENGTH);
     }
