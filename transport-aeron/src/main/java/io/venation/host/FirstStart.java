@@ -22,12 +22,15 @@ final class FirstStart {
 
     private FirstStart() {}
 
-    /** Returns how the network of a node began. Founds or joins one if the node is new. */
+    /**
+     * Returns how the network of a node began. Founds or joins one if the node is new. A service or a container starts with the
+     * same options each time, so a node ignores the line with which it has joined.
+     */
     static Founding foundOrJoin(final NodeContext context) throws IOException {
         final NodeDirectory directory = context.directory;
         final Founding known = directory.founding();
         if (known != null) {
-            if (context.invitation != null) {
+            if (context.invitation != null && !directory.hasJoinedWith(context.invitation)) {
                 throw new IOException(directory.path() + " contains a node that already belongs to a network. Start it"
                         + " without --join, or choose another directory for a new node");
             }
@@ -52,6 +55,7 @@ final class FirstStart {
                             new OverlayCodec(),
                             Overlay.stateOf(List.of(Member.at(member, context.invitation.address())))));
         }
+        directory.joinedWith(context.invitation);
         directory.founding(founding); // last, so that a failed attempt can be repeated
         return founding;
     }

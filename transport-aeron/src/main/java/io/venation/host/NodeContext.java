@@ -107,7 +107,8 @@ public final class NodeContext {
     }
 
     /**
-     * Lets the node join a network. Without an invitation, a new node founds one.
+     * Lets the node join a network. Without an invitation, a new node founds one. At a restart, the node ignores the
+     * invitation with which it has joined, and refuses all others.
      *
      * @param joinLine of a member.
      * @return this.

@@ -31,6 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * <pre>
  *   keys/              the key of the node and the trusted nodes, see {@link KeyDirectory}
  *   keys/invitations   32-byte key of all invitations that this node makes
+ *   keys/joined        the join line with which the node has joined; empty at a founder
  *   keys/epoch         last epoch of the ledger in which the node was a member
  *   ledger/            logs and state of the ledger
  *   frames/            frames that the node stores for the network
@@ -52,6 +53,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class NodeDirectory {
     private static final String NETWORK = "network";
     private static final String INVITATIONS = "keys/invitations"; // in the directory that KeyDirectory keeps private
+    private static final String JOINED = "keys/joined"; // contains a secret too
     /** Beside the key, because the node must remember it if it loses the directory of the ledger. */
     private static final String JOINED_EPOCH = "keys/epoch";
 
@@ -258,7 +260,20 @@ public final class NodeDirectory {
     }
 
     void entry(final Invitation entry) throws IOException {
-        replace(ENTRY, (entry.line() + "\n").getBytes(StandardCharsets.US_ASCII));
+        replace(ENTRY, lineOf(entry));
+    }
+
+    /** Records the line with which the node has joined its network, or null if it has founded the network. */
+    void joinedWith(final Invitation invitation) throws IOException {
+        replace(JOINED, invitation == null ? new byte[0] : lineOf(invitation));
+    }
+
+    boolean hasJoinedWith(final Invitation invitation) throws IOException {
+        return Arrays.equals(read(JOINED), lineOf(invitation));
+    }
+
+    private static byte[] lineOf(final Invitation invitation) {
+        return (invitation.line() + "\n").getBytes(StandardCharsets.US_ASCII);
     }
 
     /** Returns whether a node with another key has joined a network here. */

@@ -108,6 +108,22 @@ class VenationNodeTest {
     }
 
     @Test
+    void shouldRestartOnlyWithItsOwnJoinLine() throws Exception {
+        final VenationNode first = launch(context("a"));
+        final Invitation invitation = first.invite(DAY_MS);
+        launch(context("b").invitation(invitation)).close();
+        final Invitation other = first.invite(2 * DAY_MS);
+        first.close(); // a restart does not need the member that has made the line
+
+        launch(context("b").invitation(invitation)).close();
+        for (final String name : List.of("a", "b")) {
+            final NodeContext context = context(name).invitation(other);
+            final IOException refusal = assertThrows(IOException.class, () -> launch(context));
+            assertTrue(refusal.getMessage().contains("already belongs to a network"), refusal.getMessage());
+        }
+    }
+
+    @Test
     void shouldRefuseAWrongOrOldSecret() throws Exception {
         final VenationNode first = launch(context("a"));
         final Invitation old = first.invite(-DAY_MS);
