@@ -1,6 +1,5 @@
 package io.venation.bench;
 
-import java.util.ArrayList;
 import com.sun.management.OperatingSystemMXBean;
 import io.venation.aeron.CounterMetrics;
 import io.venation.aeron.LatticePlane;
@@ -16,6 +15,7 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Path;
 import java.text.ParseException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,7 +58,8 @@ public final class BenchMonitoringCommand implements VenationCommand {
     /** After the start or the end of a recording, the JVM writes events and compiles. A running recording does not repeat this. */
     private static final long PAUSE_MS = 150;
 
-    private static final List<String> VARIANTS = List.of("no monitoring", "metrics, events and page", "with the JVM's events");
+    private static final List<String> VARIANTS =
+            List.of("no monitoring", "metrics, events and page", "with the JVM's events");
 
     private static final int PROGRESS_ROUNDS = 20;
     private static final String FORMAT = "%-26s %-26s %-26s %s";
@@ -160,17 +161,22 @@ public final class BenchMonitoringCommand implements VenationCommand {
     }
 
     private void print(final Console console, final Window[][] windows) {
-        final List<String> lines = new ArrayList<>(List.of(Machine.describe(), FORMAT.formatted("", "GB/s", "change", "other threads")));
+        final List<String> lines =
+                new ArrayList<>(List.of(Machine.describe(), FORMAT.formatted("", "GB/s", "change", "other threads")));
         final List<Object> rows = new ArrayList<>();
         final Window[] without = windows[0];
         for (int variant = 0; variant < windows.length; variant++) {
             final Window[] with = windows[variant];
-            final Spread speed = Spread.of(Arrays.stream(with).mapToDouble(Window::gbPerS).toArray());
+            final Spread speed =
+                    Spread.of(Arrays.stream(with).mapToDouble(Window::gbPerS).toArray());
             final Spread ratio = Spread.of(IntStream.range(0, rounds)
                     .mapToDouble(i -> with[i].gbPerS() / without[i].gbPerS())
                     .toArray());
             // The system counts the time of a process in steps of 10 ms, so a median would be too coarse.
-            final double cores = Arrays.stream(with).mapToDouble(Window::otherCores).average().orElseThrow();
+            final double cores = Arrays.stream(with)
+                    .mapToDouble(Window::otherCores)
+                    .average()
+                    .orElseThrow();
             final Map<String, Object> row = new LinkedHashMap<>();
             row.put("variant", VARIANTS.get(variant));
             row.put("gb_per_s", Results.json(speed));
@@ -180,10 +186,18 @@ public final class BenchMonitoringCommand implements VenationCommand {
             lines.add(FORMAT.formatted(
                     VARIANTS.get(variant),
                     speed,
-                    variant == 0 ? "baseline" : String.format(Locale.ROOT, "%+.1f %% (%+.1f to %+.1f)", 100 * ratio.median() - 100, 100 * ratio.low() - 100, 100 * ratio.high() - 100),
+                    variant == 0
+                            ? "baseline"
+                            : String.format(
+                                    Locale.ROOT,
+                                    "%+.1f %% (%+.1f to %+.1f)",
+                                    100 * ratio.median() - 100,
+                                    100 * ratio.low() - 100,
+                                    100 * ratio.high() - 100),
                     String.format(Locale.ROOT, "%.1f %% of a core", 100 * cores)));
         }
-        lines.add("The parentheses contain the 95 % interval of the median. A change compares the measurements of one round.");
+        lines.add(
+                "The parentheses contain the 95 % interval of the median. A change compares the measurements of one round.");
         (json ? List.of(Json.of(rows)) : lines).forEach(console::line);
     }
 }

@@ -1,5 +1,6 @@
 package io.venation.bench;
 
+import picocli.CommandLine.ParameterException;
 import io.venation.cli.Interruption;
 import io.venation.cli.VenationCommand;
 import io.venation.nativehash.ProcessDirectory;
@@ -52,6 +53,9 @@ public final class BenchReplicateCommand implements VenationCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (rounds < 1 || mebibytes < 1) {
+            throw new ParameterException(spec.commandLine(), "--rounds and --mib must be at least 1");
+        }
         final BenchOutput output = new BenchOutput(spec, json);
         Interruption.defer();
         try (ProcessDirectory folder = ProcessDirectory.create(directory)) {

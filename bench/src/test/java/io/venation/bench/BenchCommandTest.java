@@ -1,5 +1,7 @@
 package io.venation.bench;
 
+import java.io.PrintWriter;
+import java.io.Writer;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -77,6 +79,13 @@ final class BenchCommandTest {
         final String error = new String(process.getErrorStream().readAllBytes());
         assertEquals(2, process.waitFor(), error);
         assertTrue(error.contains("--peer=" + peer + "=" + library + ": the library has no function "), error);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"replicate", "monitoring"})
+    void shouldRefuseZeroRounds(final String benchmark) {
+        final CommandLine command = new CommandLine(new BenchCommand()).setErr(new PrintWriter(Writer.nullWriter()));
+        assertEquals(2, command.execute(benchmark, "--rounds", "0"));
     }
 
     @Test

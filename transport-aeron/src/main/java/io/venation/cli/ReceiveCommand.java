@@ -76,6 +76,7 @@ public final class ReceiveCommand implements VenationCommand {
             names = "--kernel",
             paramLabel = "auto|native|vector|scalar",
             defaultValue = "auto",
+            converter = KernelName.class,
             description = "Hash kernels (default ${DEFAULT-VALUE}).")
     private String kernel;
 

@@ -67,6 +67,7 @@ class VenationMainTest {
             {"hash", "--no-such-option"},
             {"hash", "--length"},
             {"hash", "--kernel", "quantum"},
+            {"receive", "--into", "inbox", "--kernel", "quantum"},
             {"doctor", "argument"}
         }) {
             final CommandRun run = CommandRun.of(args);
