@@ -277,6 +277,10 @@ final class SnapshotSyncCommand extends StorageCommand {
                 return connect();
             } catch (final SessionException | SocketException | UnknownHostException e) {
                 // the store is not served yet, or this host has no network
+            } catch (final CommandFailure e) {
+                if (!(e.getCause() instanceof UnknownHostException)) {
+                    throw e;
+                }
             }
         }
     }

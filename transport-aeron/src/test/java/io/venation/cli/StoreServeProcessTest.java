@@ -9,11 +9,14 @@ import io.venation.aeron.FreePort;
 import io.venation.transfer.TestTree;
 import io.venation.transfer.TreeComparison;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.DatagramSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -308,6 +311,45 @@ final class StoreServeProcessTest {
         assertEquals(
                 0,
                 CommandRun.of("store", "verify", "--store", target.toString()).exitCode());
+    }
+
+    /** The file of host names is a pipe for one lookup. So the test knows that this lookup has failed. */
+    @Test
+    void shouldFollowAfterAFailedLookupOfTheHost() throws Exception {
+        final String names = "127.0.0.1 localhost source.example\n";
+        final Path hosts = Files.writeString(folder.resolve("hosts"), names);
+        final Path pipe = folder.resolve("pipe");
+        assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+        final Path security = Files.writeString(
+                folder.resolve("security"), "networkaddress.cache.ttl=0\nnetworkaddress.cache.negative.ttl=0\n");
+        try (Forked serve = serve(store);
+                Forked following = Forked.start(
+                        List.of(),
+                        Map.of(
+                                "JAVA_TOOL_OPTIONS",
+                                "-Djdk.net.hosts.file=" + hosts + " -Djava.security.properties=" + security),
+                        "snapshot",
+                        "sync",
+                        "source.example:" + port,
+                        folder.resolve("target").toString(),
+                        "--follow",
+                        "--json")) {
+            following.waitFor(() -> following.out().contains("\"pins\":1"));
+            serve.process().destroyForcibly().waitFor();
+            following.waitFor(() -> following.err().contains("connects again"));
+            Files.move(pipe, hosts, StandardCopyOption.ATOMIC_MOVE);
+            try (OutputStream _ = Files.newOutputStream(hosts, StandardOpenOption.WRITE)) { // waits for a lookup
+                Files.move(Files.writeString(pipe, names), hosts, StandardCopyOption.ATOMIC_MOVE);
+            }
+            final Path file = Files.writeString(folder.resolve("later"), "later");
+            assertEquals(
+                    0,
+                    CommandRun.of("store", "put", "--store", store.toString(), file.toString())
+                            .exitCode());
+            try (Forked _ = serve(store)) {
+                following.waitFor(() -> roots(folder.resolve("target")).equals(2));
+            }
+        }
     }
 
     /** With --mirror, the target would otherwise lose all roots that the other store lacks. */
