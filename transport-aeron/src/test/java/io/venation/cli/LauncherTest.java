@@ -133,6 +133,29 @@ class LauncherTest {
         assertEquals("venation: building\nMaven speaks\n", outcome.err());
     }
 
+    /** The JVM would stay in the folder of its counters, and a copy to a relative path would be lost. */
+    @Test
+    void shouldKeepTheJvmInADirectoryThatItCannotRead() throws Exception {
+        makeMaven("");
+        final Path jdk = makeJdk(temporary.resolve("jdk"), "25.0.1");
+        final Path closed = Files.createDirectory(temporary.resolve("closed"));
+        Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("-wx------"));
+        final List<String> command = new ArrayList<>();
+        if (System.getProperty("user.name").equals("root")) {
+            final Optional<Path> setpriv = onPath("setpriv");
+            Assumptions.assumeTrue(setpriv.isPresent(), "setpriv is not on the PATH");
+            command.addAll(List.of(setpriv.get().toString(), "--bounding-set", "-dac_override,-dac_read_search"));
+        }
+        command.addAll(List.of(
+                "/bin/sh",
+                "-c",
+                "cd ./closed && exec \"$0\"",
+                root.resolve("venation").toString()));
+        final Outcome outcome = run(jdk, command.toArray(String[]::new));
+        Files.delete(closed);
+        assertTrue(outcome.out().contains("\n-XX:-UsePerfData\n"), outcome::toString);
+    }
+
     @Test
     void shouldBuildOnlyWhatIsNewer() throws Exception {
         makeMaven("");

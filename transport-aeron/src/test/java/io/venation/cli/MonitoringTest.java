@@ -180,16 +180,22 @@ final class MonitoringTest {
     }
 
     @Test
-    void shouldUseAndDocumentOneSetOfNames() throws IOException {
+    void shouldUseAndDocumentOneSetOfNames() throws Exception {
         final String document = Files.readString(ROOT.resolve("tuning/MONITORING.md"));
         for (final Metric metric : Metric.values()) {
             final String name = metric.exportedName();
             assertTrue(document.contains("| `" + name + "` |"), name);
             assertTrue(SCRAPES.values().stream().anyMatch(text -> text.contains("# TYPE " + name + " ")), name);
         }
-        final Map<String, Object> status = Json.parse(run("", "top", "--at", page("node"), "--json", "--count", "1"));
-        assertEquals(found(SCRAPES.get("node"), "# TYPE (\\w+)"), ((Map<?, ?>) status.get("metrics")).keySet());
-        assertEquals(2, NodeStatusText.nodes(status).size());
+        SERVERS.get("node")
+                .waitFor(
+                        () -> { // the values of a peer can come and go between two reads
+                            final Map<String, Object> status =
+                                    Json.parse(run("", "top", "--at", page("node"), "--json", "--count", "1"));
+                            assertEquals(2, NodeStatusText.nodes(status).size());
+                            return found(get(page("node"), "/metrics"), "# TYPE (\\w+)")
+                                    .equals(((Map<?, ?>) status.get("metrics")).keySet());
+                        });
     }
 
     /** Returns the names of the fields at all levels. */
@@ -198,9 +204,11 @@ final class MonitoringTest {
     }
 
     @Test
-    void shouldPrintTheJsonOfThePageInTheStatusCommands() throws IOException {
+    void shouldPrintTheJsonOfThePageInTheStatusCommands() throws Exception {
         final Set<String> node = names(atNode("node", "status", "--json"));
-        assertEquals(names(body(get(page("node"), "/status"))), node);
+        SERVERS.get("node")
+                .waitFor(() ->
+                        names(body(get(page("node"), "/status"))).equals(names(atNode("node", "status", "--json"))));
         final Set<String> link = names(run("", "link", "status", path("a"), "--json"));
         assertTrue(link.containsAll(Set.of("venation_link_lag_frames", "chain_head")), link::toString);
         assertTrue(names(body(get(page("source"), "/status"))).containsAll(link), link::toString);
@@ -213,7 +221,7 @@ final class MonitoringTest {
         atNode("ledger", "put", "colour", "blue");
         SERVERS.get("node")
                 .waitFor(() -> get(page("node"), "/metrics")
-                        .matches("(?s).*state=\"gone\"} 1.0\n.*_lag_heights\\{\\S+} [1-9].*"));
+                        .matches("(?s).*_lag_heights\\{\\S+} [1-9].*state=\"gone\"} 1.0\n.*"));
         assertLines(
                 run("", "top", "--at", page("node"), "--count", "1"),
                 "venation node start \\S+…, running for .*",
