@@ -54,7 +54,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has evidence against a node. `venation node status` names the file."
       - alert: VenationLedgerWaits
-        expr: venation_ledger_waiting_commands > 0 and increase(venation_ledger_height_total[2m]) == 0
+        expr: venation_ledger_waiting_commands > 0 and changes(venation_ledger_height[2m]) == 0
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -52,7 +52,7 @@ public final class BenchMonitoringCommand implements VenationCommand {
     /** The page, {@code top} and the flight recorder read the metrics at this interval. */
     private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Not measured: the stream takes the frames of the last measurement. */
+    /** Time before each measurement, in which the receiver takes the frames of the previous one. */
     private static final long START_NS = TimeUnit.MILLISECONDS.toNanos(40);
 
     /** After the start or the end of a recording, the JVM writes events and compiles. A running recording does not repeat this. */

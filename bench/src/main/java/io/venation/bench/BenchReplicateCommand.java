@@ -1,6 +1,5 @@
 package io.venation.bench;
 
-import picocli.CommandLine.ParameterException;
 import io.venation.cli.Interruption;
 import io.venation.cli.VenationCommand;
 import io.venation.nativehash.ProcessDirectory;
@@ -13,6 +12,7 @@ import java.util.SplittableRandom;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Compares a verified copy of a file with {@code cp} and {@code sync}: {@code venation bench replicate}. */

@@ -44,6 +44,9 @@ public final class LedgerProtocol implements Protocol {
     /** Time for a majority to sign a state, after two members have signed different ones. */
     private static final long DIFFERENCE_NS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Time after which a node forgets the last {@link Report} of another one. */
+    private static final long FORGET_NS = TimeUnit.MINUTES.toNanos(10);
+
     /**
      * Contains what another node has last claimed to know. It is only for monitoring, so nobody checks it.
      *
@@ -204,6 +207,7 @@ public final class LedgerProtocol implements Protocol {
         if (own != null && own.state().isAfter(state())) {
             send(own);
         }
+        reports.values().removeIf(report -> host.nanoTime() - report.timeNs > FORGET_NS);
         announce();
         host.after(REPEAT_MS, this::repeat);
         if (!different.isEmpty() && host.nanoTime() - differenceNs >= 0) {

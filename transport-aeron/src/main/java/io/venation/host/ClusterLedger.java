@@ -751,7 +751,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
      */
     void addTo(final Samples samples, final List<Member> members) {
         final long known = height;
-        samples.add(Metric.LEDGER_HEIGHT_TOTAL, known);
+        samples.add(Metric.LEDGER_HEIGHT, known);
         samples.add(Metric.LEDGER_UNCOPIED_HEIGHTS, Math.max(0, known - localHeight));
         samples.add(Metric.LEDGER_WAITING_COMMANDS, waitingCount.get());
         final Map<String, Long> lags = new HashMap<>(); // a node can claim the address of another one

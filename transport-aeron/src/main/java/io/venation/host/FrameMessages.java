@@ -182,7 +182,13 @@ class FrameMessages {
             final io.venation.codec.node.MessageHeaderDecoder header =
                     new io.venation.codec.node.MessageHeaderDecoder().wrap(message, 0);
             switch (header.templateId()) {
-                case FramesReadDecoder.TEMPLATE_ID -> receive(from, output, frames(message, length), length);
+                case FramesReadDecoder.TEMPLATE_ID -> {
+                    final List<FrameAnswer> answers = frames(message, length);
+                    if (FrameAnswer.hasFrames(answers.size(), length)) {
+                        answers.forEach(answer -> counters.onFrame(answer.frame() != null));
+                    }
+                    receive(from, output, answers, length);
+                }
                 case GetDiskUsageDecoder.TEMPLATE_ID -> inbox.add(from, length, () -> send(output, store.diskUsage()));
                 case DiskUsageDecoder.TEMPLATE_ID -> {
                     final DiskUsage usage = usage(new DiskUsageDecoder().wrapAndApplyHeader(message, 0, header));
@@ -219,6 +225,11 @@ class FrameMessages {
         }
     }
 
+    /** Receives requested frames from a guest. The metrics omit them, so that no stranger can raise an alert. */
+    void receiveFromGuest(final Digest from, final MessageOutput output, final DirectBuffer message, final int length) {
+        receive(from, output, frames(message, length), length);
+    }
+
     /** Returns the frames of a message that the cache and the disk may receive. */
     List<FrameAnswer> frames(final DirectBuffer message, final int length) {
         return FrameAnswer.verified(message, length);
@@ -227,9 +238,6 @@ class FrameMessages {
     /** Receives frames that this node has requested. */
     private void receive(
             final Digest from, final MessageOutput output, final List<FrameAnswer> answers, final int length) {
-        if (FrameAnswer.hasFrames(answers.size(), length)) {
-            answers.forEach(answer -> counters.onFrame(answer.frame() != null));
-        }
         final Runnable action = () -> {
             for (final FrameAnswer answer : answers) {
                 transfers.onFrame(from, answer.digest(), answer.frame());

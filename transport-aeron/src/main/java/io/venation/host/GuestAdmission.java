@@ -206,7 +206,7 @@ final class GuestAdmission {
                 if (sent.isEmpty() || !requested.containsAll(sent)) {
                     throw new IOException("a guest has sent a frame that this node has not requested");
                 }
-                store.messages().receive(from.digest(), output, message, length);
+                store.messages().receiveFromGuest(from.digest(), output, message, length);
             }
             default -> {
                 return false;

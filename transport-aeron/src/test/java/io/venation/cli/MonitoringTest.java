@@ -93,8 +93,10 @@ final class MonitoringTest {
         run("", "snapshot", "sync", served, path("replica"));
         run("order 1\n", "link", "write", path("a"), "--acknowledge", "replicated=1");
         atNode("ledger", "put", "colour", "green");
-        scrape("follower", "venation_verified_frames_total [1-9]");
-        scrape("node", "venation_ledger_lag_heights(?s:.*)venation_store_unwritable_shards 0.0");
+        scrape("follower", "venation_ledger_waiting_commands 0.0(?s:.*)venation_verified_frames_total [1-9]");
+        scrape(
+                "node",
+                "venation_ledger_lag_heights(?s:.*)_waiting_commands 0.0(?s:.*)venation_store_unwritable_shards 0.0");
         scrape("receive", "venation_sessions_total\\{result=\"ok\"} 1.0");
         scrape("serve", "venation_sessions_total\\{result=\"ok\"} 1.0");
         scrape("source", "venation_link_capacity_bytes_per_second\\{");
@@ -176,7 +178,7 @@ final class MonitoringTest {
                 "venation_tls_sent_bytes_total [1-9].*",
                 "venation_tls_received_bytes_total [1-9].*",
                 "venation_term_bytes [1-9].*",
-                "venation_ledger_height_total [1-9].*");
+                "venation_ledger_height [1-9].*");
     }
 
     @Test
@@ -227,7 +229,7 @@ final class MonitoringTest {
                 "venation node start \\S+…, running for .*",
                 "back-pressure +0 +0",
                 "rejected frames +0 +0",
-                "height of the ledger +\\d+ +[1-9]\\d*",
+                "height of the ledger +[1-9]\\d*",
                 "peer .*heights behind",
                 "127.0.0.1:\\d+ .* [1-9]\\d*");
     }

@@ -145,7 +145,16 @@ final class FrameAnswerTest {
         assertEquals(List.of(0.0, 1.0), verifiedAndRejected(counters));
     }
 
-    /** Plants a bug, which the test above would find. The simulator cannot, because its frames are only digests. */
+    @Test
+    void shouldNotCountTheWrongFramesOfAGuest() {
+        final FrameMessages receiver = new FrameMessages(null, thread, transfers, uploads, counters);
+        FrameAnswer.send(
+                message -> receiver.receiveFromGuest(Digest.of(), _ -> {}, new UnsafeBuffer(message), message.length),
+                List.of(wrong));
+        assertEquals(List.of(0.0, 0.0), verifiedAndRejected(counters));
+    }
+
+    /** Plants a bug, which {@link #shouldNotCacheAWrongFrame} would find. The simulator cannot, because its frames are only digests. */
     @Test
     void shouldFindAFrameThatIsCachedBeforeItsVerification() {
         final FrameMessages faulty = new FrameMessages(null, thread, transfers, uploads, counters) {

@@ -67,11 +67,12 @@ public final class HostChecks {
                 "Sender, driver and receiver take turns on one core. "
                         + (allowed.equals(online)
                                 ? "Give the machine or the container two or more."
-                                : "Allow more for the process that starts the commands."),
+                                : "Allow more cores for the shell or service that starts venation."),
                 allowed.equals(online)
                         ? null
                         : files.find("/proc/self/status", "^PPid:\\s*([1-9]\\d*)")
-                                .map(parent -> "taskset -cp " + online.orElse("0-1") + " " + parent)
+                                .map(parent -> "taskset -cp " + online.orElse("0-1") + " " + parent
+                                        + " # the process that has started doctor")
                                 .orElse(null));
     }
 

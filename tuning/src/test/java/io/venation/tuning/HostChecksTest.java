@@ -91,7 +91,7 @@ final class HostChecksTest {
                 problems.values().stream().map(Finding::evidence).toList());
         assertEquals(
                 List.of(
-                        "taskset -cp 0-7 77",
+                        "taskset -cp 0-7 77 # the process that has started doctor",
                         "echo performance | sudo tee /sys/devices/system/cpu/cpu*/cpufreq/scaling_governor",
                         "echo max | sudo tee '/sys/fs/cgroup/a/cpu.max'",
                         "echo 1G | sudo tee '/sys/fs/cgroup/a/b/memory.max'",
