@@ -548,9 +548,9 @@
       </activation>
       <properties>
         <toolchain.java>${java.home}/bin/java</toolchain.java>
-        <!-- Many tests wait for processes, so two of them together use two cores better than one. For more than one,
+        <!-- Many tests wait for processes, so three of them together use two cores better than one. For more than one,
              Surefire loads the test classes into Maven's own JVM, so an older one cannot do this. -->
-        <test.processes>2</test.processes>
+        <test.processes>3</test.processes>
       </properties>
       <build>
         <plugins>

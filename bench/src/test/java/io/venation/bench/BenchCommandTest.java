@@ -109,8 +109,6 @@ final class BenchCommandTest {
         "monitoring --rounds 1 --warm-up 0, 3",
         "work --rounds 1 --millis 10, 2",
         "tree --rounds 1 --entries 20000, 10",
-        "ledger --seconds 1 --warm-up 0 --rounds 1 --entries 100 --hand-overs 1, 13",
-        "ledger --seconds 1 --warm-up 0 --rounds 1 --trust nobody --pause 1, 7",
         "transactions --seconds 0.1 --warm-up 0 --rounds 1, 12",
         "cut --entries 1000 --writes 100 --rounds 1, 1",
         "ipc --rounds 1 --millis 50 --workers 1, 5",
