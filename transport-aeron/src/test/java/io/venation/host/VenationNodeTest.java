@@ -287,7 +287,7 @@ class VenationNodeTest {
     @Test
     void shouldHideTheKeyOfInvitations() throws Exception {
         Files.createDirectory(directory.resolve("a"), PosixFilePermissions.asFileAttribute(OPEN));
-        launch(context("a"));
+        launch(context("a")).close(); // a running node renames files during the walk
         try (Stream<Path> files = Files.walk(directory.resolve("a"))) {
             final Path key = files.filter(file -> file.endsWith("invitations"))
                     .findFirst()
