@@ -388,9 +388,9 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         return protocol.history();
     }
 
-    /** Returns the last report of another node, or null. A node reports to its neighbours once a second. Any thread. */
-    public LedgerProtocol.Report report(final Digest node) {
-        return protocol.report(node);
+    /** Returns a copy of the last reports, by node. A node reports to its neighbours once a second. */
+    public Map<Digest, LedgerProtocol.Report> reports() {
+        return protocol.reports();
     }
 
     /** Returns the latest certified state, or null. */

@@ -13,7 +13,6 @@ import io.venation.receipt.Digest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -98,7 +97,7 @@ public final class LedgerProtocol implements Protocol {
     /** By node that has sent a wrong signature: until when this node ignores it. So nobody can keep this node busy. */
     private final Map<Digest, Long> ignored = new HashMap<>();
 
-    private final Map<Digest, Report> reports = new ConcurrentHashMap<>();
+    private final Map<Digest, Report> reports = new HashMap<>();
 
     private final EpochHistory founding;
     private volatile EpochHistory history;
@@ -154,9 +153,9 @@ public final class LedgerProtocol implements Protocol {
         return history;
     }
 
-    /** Returns the last report of another node, or null. Any thread. */
-    Report report(final Digest node) {
-        return reports.get(node);
+    /** Returns a copy of the last reports, by node. */
+    Map<Digest, Report> reports() {
+        return Map.copyOf(reports);
     }
 
     /** Returns the latest certified state, or null. */

@@ -169,6 +169,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
     private volatile long height;
 
     private volatile long localHeight;
+    private volatile Map<Digest, LedgerProtocol.Report> reports = Map.of();
 
     /** See {@link #plannedChanges}. */
     private volatile List<PlannedChange> changes = List.of();
@@ -453,6 +454,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
     /** Works every {@value #IDLE_MS} ms. While commands wait, {@link #answers} wakes the thread more often. */
     private void turn() {
         thread.after(IDLE_MS, this::turn);
+        reports = node.reports();
         work();
     }
 
@@ -756,7 +758,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         samples.add(Metric.LEDGER_WAITING_COMMANDS, waitingCount.get());
         final Map<String, Long> lags = new HashMap<>(); // a node can claim the address of another one
         for (final Member member : members) {
-            final LedgerProtocol.Report report = node.report(member.node());
+            final LedgerProtocol.Report report = reports.get(member.node());
             if (report != null
                     && member.state() != Member.State.REMOVED
                     && (member.state() != Member.State.ALIVE || clock.nanoTime() - report.timeNs() < REPORT_NS)) {
