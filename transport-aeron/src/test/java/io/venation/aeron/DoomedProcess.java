@@ -74,6 +74,10 @@ final class DoomedProcess {
         sender.fill();
         sender.batch.commit();
         if (point == Point.SENDING) {
+            while (publication.counters().framesSealed() < COMMITTED_BEFORE) {
+                publication.flush(); // with workers, the commit has not published the frames
+                Thread.yield();
+            }
             say(point);
             for (int count = 1; ; count = count % limit + 1) {
                 final int wanted = count;
