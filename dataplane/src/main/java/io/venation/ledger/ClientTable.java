@@ -125,8 +125,8 @@ final class ClientTable {
     }
 
     /**
-     * Adds a client. If its node has too many, the one expires that has been unused for longest. So no node can remove the clients of
-     * others.
+     * Adds a client. If its node has too many, the one expires that has been unused for longest. So a node with one key cannot remove
+     * the clients of others.
      *
      * @param id        of the client.
      * @param tokenHash from the node.

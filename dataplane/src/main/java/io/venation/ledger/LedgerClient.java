@@ -322,12 +322,12 @@ public final class LedgerClient implements Ledger {
         triedCount = Math.max(0, triedCount - count);
     }
 
-    /** The members may have applied any command that was sent. The client registers again for the others. */
+    /** The members may have applied any command that was sent. The later ones must not overtake it, so they end too. */
     private void expire() {
-        final List<Submitted> tried = new ArrayList<>(waiting.subList(0, triedCount));
-        remove(triedCount);
+        final List<Submitted> ended = triedCount == 0 ? List.of() : List.copyOf(waiting);
+        remove(ended.size());
         client = 0;
         reconnect();
-        tried.forEach(submitted -> submitted.finish(Outcome.UNKNOWN));
+        ended.forEach(submitted -> submitted.finish(Outcome.UNKNOWN));
     }
 }

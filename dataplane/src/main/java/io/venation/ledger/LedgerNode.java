@@ -12,6 +12,7 @@ import io.venation.receipt.Digest;
 import io.venation.store.FrameSource;
 import io.venation.store.LocalStore;
 import io.venation.store.RootedStore;
+import io.venation.tree.TreeDamageException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -173,12 +174,24 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
                 && member.epoch().trust() == Epoch.Trust.NOBODY
                 && copied.state().epoch() == member.epoch().number()
                 && isBehind(member, copied.state())) {
-            clusters.force(() -> {
-                if (isBehind(
-                        member, copied.state())) { // still, otherwise it would sign other states at the same heights
-                    clusters.save(member.epoch(), copied.state(), resume(member.epoch(), copied.state()));
-                }
-            });
+            clusters.force(() -> skip(member, copied.state()));
+        }
+    }
+
+    private void skip(final LedgerMember member, final LedgerState state) {
+        if (!isBehind(member, state)) {
+            return; // it has caught up meanwhile, and would sign other states at the same heights
+        }
+        final LedgerMember resumed = member(member.epoch());
+        final byte[] block;
+        try {
+            block = resumed.machine().resume(state);
+        } catch (final TreeDamageException e) {
+            return; // the disk has lost this copy, so the member waits for the copy of a later state
+        }
+        if (!resumed.machine().isClosed()) { // only the log leads to the hand-over receipt
+            members.put(resumed);
+            clusters.save(member.epoch(), state, block);
         }
     }
 
@@ -672,7 +685,11 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
      * @param receipt from anywhere.
      */
     public void onReceipt(final Digest from, final CommitReceipt receipt) {
-        if (!client.needs(receipt) || protocol.isIgnored(from)) {
+        final Epoch latest = protocol.history().latest();
+        // The founder alone can sign any state of the first epoch. In a new epoch, the client requests new receipts.
+        final boolean isOld =
+                latest.trust() == Epoch.Trust.NOBODY && receipt.state().epoch() < latest.number();
+        if (isOld || !client.needs(receipt) || protocol.isIgnored(from)) {
             return;
         }
         if (protocol.history().isValid(receipt)) {

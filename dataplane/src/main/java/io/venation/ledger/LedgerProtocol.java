@@ -414,6 +414,9 @@ public final class LedgerProtocol implements Protocol {
 
     /** Requests the next part of a rival history. A node reads one at a time, so that others cannot keep it busy. */
     private void readRival(final Digest from) {
+        if (history.latest().trust() == Epoch.Trust.NOBODY) {
+            return; // a former member could invent one of any length
+        }
         final long nowNs = host.nanoTime();
         if (nowNs - rivalNs >= RIVAL_NS) {
             rival = founding;

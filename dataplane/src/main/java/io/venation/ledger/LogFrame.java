@@ -48,6 +48,7 @@ import org.agrona.sbe.MessageEncoderFlyweight;
  */
 final class LogFrame {
     private static final int ENTRY_LIMIT = ReceiptLayout.LENGTH + LatticeFrame.LENGTH;
+    private static final int CLOSE_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH + CloseDecoder.BLOCK_LENGTH;
 
     private final FrameSealer sealer;
     private final FrameVerifier verifier;
@@ -206,6 +207,9 @@ final class LogFrame {
                 yield new LogCommand.Accusation(evidence);
             }
             case CloseDecoder.TEMPLATE_ID -> {
+                if (from.capacity() > CLOSE_LENGTH) { // its receipt must fit into the frame of a Start
+                    throw new IllegalArgumentException("length=" + from.capacity() + ": is too long for a Close");
+                }
                 final CloseDecoder close = new CloseDecoder().wrapAndApplyHeader(from, 0, header);
                 yield new LogCommand.Close(close.attempt(), NodeTypes.signature(close.signature()));
             }

@@ -432,7 +432,7 @@ public class ProvisionalWrites {
                 .allMatch(seen -> seen.getKey().equals(write.writer())
                         ? last(seen.getKey()) == seen.getValue() - 1
                         : last(seen.getKey()) >= seen.getValue());
-        if (isNext) {
+        if (isNext && !OrderedMap.isReserved(write.key())) { // the ledger would refuse it, and later writes would wait
             add(write);
         }
     }

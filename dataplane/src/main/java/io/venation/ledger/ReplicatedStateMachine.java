@@ -352,9 +352,11 @@ public class ReplicatedStateMachine {
         return commit(timeMs, false);
     }
 
-    /** Returns whether this epoch begins with a proof. */
+    /** Returns whether this epoch begins with a proof. Only the members of the epoch before count, not those of earlier ones. */
     boolean provesStart(final EpochProof start) {
-        return epoch.equals(start.next()) && history.isValid(start);
+        return epoch.equals(start.next())
+                && (start instanceof Recovery || start.state().epoch() == epoch.number() - 1)
+                && history.isValid(start);
     }
 
     /**

@@ -156,6 +156,9 @@ public class TransactionMap implements StateMachine {
 
     private TransactionStatus prepare(final TransactionPlan plan, final TransactionCommand command) {
         final List<OrderedMap.Change> changes = changes(command);
+        if (changes.isEmpty()) { // the members find unfinished transactions by their locks
+            return TransactionStatus.REFUSED;
+        }
         final TransactionStatus status = check(changes);
         if (status == TransactionStatus.PREPARED) {
             final TransactionPlan.Part home = plan.parts().getFirst();

@@ -355,6 +355,22 @@ final class ConsensusClustersTest {
         assertEquals(3, latest().number());
     }
 
+    /** A liar could bring all honest members to the last state in this way, and keep the only hand-over receipt. */
+    @Test
+    void shouldNotSkipTheLastCommandOfTheEpoch() {
+        start(1, EnumSet.noneOf(Fault.class));
+        replaceMembers(nodes.subList(0, 4), Epoch.Trust.NOBODY, 1);
+        final Epoch ending = latest();
+        submit(0, true);
+        awaitOutcomes();
+        stranger(3).isLost = message -> message instanceof ConsensusMessage
+                || "Proof".equals(message.getClass().getSimpleName());
+        replaceMembers(nodes.subList(0, 3), Epoch.Trust.MEMBERS, 3);
+        world.run(5_000);
+        assertEquals(stranger(0).ledger().history().proofs().getLast().state(), node(3).localState());
+        assertTrue(node(3).needsCommands(ending));
+    }
+
     /** After a crash at the wrong time, a member begins with an earlier epoch. It must not vote there again. */
     @Test
     void shouldRememberItsVotesInTheEpochBefore() {

@@ -237,6 +237,24 @@ final class LedgerClientTest {
         assertArrayEquals(new byte[] {3}, member.map.get(KEY));
     }
 
+    /** A provisional write would count as merged, because a later one of its writer is. */
+    @Test
+    void shouldNotLetACommandOvertakeOneWithoutAnOutcome() {
+        put(1);
+        work();
+        isLossy = true;
+        put(2);
+        work();
+        isLossy = false;
+        nowNs += DAY_NS + SECOND_NS;
+        client.doWork(nowNs);
+        put(3);
+        client.onAnswer(answers.removeFirst(), nowNs);
+        work();
+        assertEquals(List.of(Outcome.UNKNOWN, Outcome.UNKNOWN), outcomes.subList(1, 3));
+        assertArrayEquals(new byte[] {1}, member.map.get(KEY));
+    }
+
     @Test
     void shouldRegisterAgainAfterALongPause() {
         put(1);

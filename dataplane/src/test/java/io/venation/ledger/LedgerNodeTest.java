@@ -23,6 +23,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -199,6 +200,25 @@ final class LedgerNodeTest implements Clusters {
         checkCount = 0;
         node.onReceipt(liar, receipt); // the command does not wait any more
         assertEquals(0, checkCount);
+    }
+
+    @Test
+    void shouldNotBelieveTheFounderIfTheMembersTrustNobody() {
+        start(OrderedMap::new);
+        put((byte) 1);
+        final CommandResult last = receipts.getFirst().applied();
+        node.onReceipt(receipts.getFirst());
+        final FounderReceipts forged = new FounderReceipts(
+                founding.network(), statement -> new Certificate.Vote(founder, world.sign(founder, statement)));
+        final Epoch strangers =
+                new Epoch(2, 1, Stream.generate(world::newId).limit(4).toList(), Epoch.Trust.NOBODY);
+        node.onMessage(founder, new LedgerMessage.Proof(forged.handOver(strangers)));
+        assertEquals(strangers, node.history().latest());
+        put((byte) 2);
+        node.onReceipt(
+                strangers.members().getFirst(),
+                forged.of(new CommandResult(last.client(), last.number() + 1, 1, 0, last.command(), last.result())));
+        assertEquals(1, outcomes.size());
     }
 
     /** The other members have always signed a later state than the one that this member has. */

@@ -446,6 +446,19 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
         assertEquals(2, peer.history().latest().number());
     }
 
+    /** The founder can invent a history of any length. */
+    @Test
+    void shouldReadNoRivalHistoryIfTheMembersTrustNobody() {
+        protocol.onStart(null);
+        final List<Digest> strangers = List.of(member.id, other.id, new Digest(3, 0, 0, 0), new Digest(4, 0, 0, 0));
+        protocol.add(
+                new FounderReceipts(network, member::sign).handOver(new Epoch(2, 1, strangers, Epoch.Trust.NOBODY)));
+        assertEquals(strangers, protocol.history().latest().members());
+        sent.clear();
+        protocol.onMessage(other.id, head(new LedgerState(2, 1, 9, network, network, 0), member));
+        assertEquals(List.of(), sent);
+    }
+
     /** The old members continue until they receive the recovery. */
     @Test
     void shouldNotReportMembersThatAcceptTheRecovery() {

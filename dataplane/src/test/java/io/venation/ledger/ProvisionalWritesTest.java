@@ -373,6 +373,17 @@ final class ProvisionalWritesTest {
         assertThrows(IllegalArgumentException.class, () -> write(2, "\0w", "x"));
     }
 
+    /** The ledger refuses it, and all later writes would wait for it. */
+    @Test
+    void shouldIgnoreAReservedKeyOfAnotherNode() {
+        final Digest hostile = nodes.getFirst();
+        final ProvisionalWrite reserved =
+                new ProvisionalWrite(hostile, VectorClock.EMPTY.with(hostile, 1), new byte[] {0, 'w'}, null, null);
+        node(2).onMessage(hostile, new BranchMessage.Writes(List.of(reserved)));
+        write(2, "colour", "red");
+        await(() -> "red".equals(certified(node(4)).get("colour")));
+    }
+
     @Test
     void shouldIgnoreAnEntryThatOnlyResemblesAConflict() {
         put("conflicts/colour/" + nodes.getFirst() + "/9999999999999999999", "red");

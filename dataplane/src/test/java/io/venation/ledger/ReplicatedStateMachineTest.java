@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.frame.LatticeFrame;
+import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.ledger.Answer.Code;
 import io.venation.node.Certificate;
@@ -15,8 +17,11 @@ import io.venation.node.Signature;
 import io.venation.node.Statement;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.Suite;
 import io.venation.replica.FetchListener;
 import io.venation.replica.ReplicaFetch;
+import io.venation.seal.FrameSealer;
+import java.lang.foreign.Arena;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -243,6 +248,26 @@ final class ReplicatedStateMachineTest {
         return member.certify(network).getLast();
     }
 
+    /** The receipt contains the payload. The next epoch could never begin, because the receipt would not fit into its first frame. */
+    @Test
+    void shouldRefuseAPaddedClose() {
+        member.answer(TIME_MS, member.candidate(1, member.id));
+        member.frame.seal(member.close(1, member.id));
+        assertEquals(112, member.frame.payload().length);
+        try (Arena arena = Arena.ofConfined()) {
+            final long address = arena.allocate(SealedFrameLayout.LENGTH, 64).address();
+            final UnsafeBuffer padded = new UnsafeBuffer(address, SealedFrameLayout.LENGTH);
+            padded.putBytes(SealedFrameLayout.FRAME_OFFSET, member.frame.payload());
+            new FrameSealer(member.kernels, Suite.DEFAULT, false)
+                    .seal(address, SealedFrameLayout.LENGTH, 1, 0, new int[] {LatticeFrame.LENGTH});
+            final List<Answer> answers = member.machine.apply(
+                    TIME_MS, padded, SealedFrameLayout.RECEIPT_OFFSET, ReceiptLayout.LENGTH + LatticeFrame.LENGTH);
+            assertEquals(Code.DAMAGED, answers.getFirst().code());
+        }
+        assertEquals(
+                Code.APPLIED, member.answer(TIME_MS, member.close(1, member.id)).code());
+    }
+
     @Test
     void shouldContinueWithOtherMembers() {
         final byte[] command = OrderedMap.putIfAbsent(KEY, RED);
@@ -284,6 +309,20 @@ final class ReplicatedStateMachineTest {
             next.answer(TIME_MS + 2_000, TestMember.batch(client, 3, 2, true, command));
             assertTrue(history.isValid(next.certify(network).getFirst()));
         }
+    }
+
+    /** Otherwise the founder could choose the state with which any later epoch begins. */
+    @Test
+    void shouldNotBeginAnEpochWithAReceiptOfEarlierMembers() {
+        final FounderReceipts forged = new FounderReceipts(network, member::sign);
+        final EpochHistory history = member.history().with(handOver(1, new Digest(9, 9, 9, 9)));
+        final Epoch third = new Epoch(3, 1, List.of(member.id));
+        assertTrue(history.isValid(forged.handOver(third)));
+        member.begin(history, third);
+        assertEquals(
+                Code.OUT_OF_ORDER,
+                member.answer(TIME_MS, new LogCommand.Start(forged.handOver(third)))
+                        .code());
     }
 
     @Test

@@ -131,6 +131,7 @@ final class TransactionMapTest {
                 TransactionCommand.commit(id, List.of(put), List.of(), bytes));
         wrong.forEach(command -> assertEquals(TransactionStatus.REFUSED, apply(0, command.toBytes())));
         assertEquals(TransactionStatus.REFUSED, apply(0, prepare(3, put, put)), "a key twice");
+        assertEquals(TransactionStatus.REFUSED, apply(0, prepare(9)), "without a lock, nobody would end it");
         assertEquals(TransactionStatus.REFUSED, apply(0, prepare(3, OrderedMap.put(new byte[1], RED))), "reserved");
         assertEquals(OrderedMap.DONE, put(put));
     }

@@ -30,7 +30,9 @@ final class PeerFrames implements FrameSource {
 
     private static final int DIGEST_LENGTH = ReceiptLayout.DIGEST_LENGTH;
     /** The next node gets the request if the current one is silent for this time. */
-    private static final long SILENCE_MS = 2_000;
+    private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(2);
+    /** All answers together have that time too, and this time for each valid frame. Otherwise a liar could delay each answer. */
+    private static final long FRAME_NS = TimeUnit.MILLISECONDS.toNanos(50);
     /** A silent node gets no request for this time, unless no other node answers. It may not use the ledger. */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -129,13 +131,15 @@ final class PeerFrames implements FrameSource {
                 Requests.encodeCluster((to, header) -> new GetFramesEncoder()
                         .wrapAndApplyHeader(to, 0, header)
                         .putDigests(digests, 0, digests.length)));
+        long deadlineNs = System.nanoTime() + SILENCE_NS;
         while (!waiting.isEmpty()) {
-            final Answer answer = next();
+            final Answer answer = next(Math.min(SILENCE_NS, deadlineNs - System.nanoTime()));
             if (answer == null) {
                 silentNs.put(node, System.nanoTime());
                 return false;
             }
             if (waiting.remove(answer.digest) && answer.frame.length == LatticeFrame.LENGTH) {
+                deadlineNs += FRAME_NS;
                 OffHeap.put(buffer, answer.frame, 0, answer.frame.length);
                 sink.onFrame(missing.remove(answer.digest), buffer);
             }
@@ -144,9 +148,9 @@ final class PeerFrames implements FrameSource {
         return true;
     }
 
-    private Answer next() {
+    private Answer next(final long timeoutNs) {
         try {
-            return answers.poll(SILENCE_MS, TimeUnit.MILLISECONDS);
+            return answers.poll(timeoutNs, TimeUnit.NANOSECONDS);
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
             return null;

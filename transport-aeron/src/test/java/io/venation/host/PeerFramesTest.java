@@ -2,13 +2,19 @@ package io.venation.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.frame.LatticeFrame;
 import io.venation.receipt.Digest;
 import io.venation.store.FrameSource;
 import java.lang.foreign.Arena;
+import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Requests a frame from nodes that answer at once, or not at all. */
@@ -61,5 +67,41 @@ final class PeerFramesTest {
         fetch();
         fetch();
         assertEquals(List.of(FIRST, SECOND, SECOND), asked);
+    }
+
+    /** Each of its answers comes in time. */
+    @Test
+    void shouldAskTheNextNodeIfTheAnswersDribble() {
+        final List<Digest> wanted = IntStream.range(0, PeerFrames.REQUEST_LIMIT)
+                .mapToObj(i -> i == 0 ? digest : new Digest(i, 1, 0, 0))
+                .toList();
+        final PeerFrames[] source = {null};
+        final AtomicInteger sentCount = new AtomicInteger();
+        final Thread liar = new Thread(() -> {
+            for (int i = 0; i < wanted.size() && !Thread.currentThread().isInterrupted(); i++) {
+                sentCount.incrementAndGet();
+                source[0].onFrame(FIRST, wanted.get(i));
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+            }
+        });
+        source[0] = new PeerFrames(
+                () -> List.of(FIRST, SECOND),
+                (node, request) -> {
+                    if (node.equals(FIRST)) {
+                        liar.start();
+                    } else {
+                        wanted.forEach(each -> source[0].onFrame(SECOND, each, frame));
+                    }
+                },
+                counters);
+        final List<Integer> found = new ArrayList<>();
+        try (Arena arena = Arena.ofConfined()) {
+            final long digests = arena.allocateFrom(ValueLayout.JAVA_BYTE, FrameMessages.encode(wanted))
+                    .address();
+            source[0].fetch(digests, wanted.size(), (index, address) -> found.add(index));
+        }
+        assertEquals(List.of(0), found);
+        assertTrue(sentCount.get() < wanted.size(), "it has waited for all answers");
+        liar.interrupt();
     }
 }
