@@ -158,12 +158,16 @@ final class CommandPool {
 
     /** Removes frames that wait for too long, except those that undecided blocks contain. */
     void expire(final long nowNs, final Supplier<List<Block>> undecided) {
-        if (waiting.isEmpty() || nowNs - waiting.firstEntry().getValue().arrivedNs <= LIFE_NS) {
-            return;
+        if (!waiting.isEmpty() && nowNs - waiting.firstEntry().getValue().arrivedNs > LIFE_NS) {
+            removeWaiting(nowNs - LIFE_NS, undecided.get());
         }
-        final Set<Digest> used = framesOf(undecided.get());
+    }
+
+    /** Removes the undecided frames that have arrived up to a time, except those that some blocks contain. */
+    void removeWaiting(final long lastNs, final List<Block> kept) {
+        final Set<Digest> used = framesOf(kept);
         final List<Digest> old = waiting.entrySet().stream()
-                .takeWhile(entry -> nowNs - entry.getValue().arrivedNs > LIFE_NS)
+                .takeWhile(entry -> lastNs - entry.getValue().arrivedNs >= 0)
                 .map(Map.Entry::getKey)
                 .filter(id -> !used.contains(id))
                 .toList();

@@ -22,7 +22,6 @@ import io.venation.node.HostDecorator;
 import io.venation.node.Message;
 import io.venation.node.NodeTypes;
 import io.venation.node.Protocol;
-import io.venation.node.Statement;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.tree.TreeDamageException;
@@ -267,12 +266,7 @@ public final class ConsensusClusters implements Clusters, Protocol {
     public Digest liar(final byte[] proof, final Predicate<Certificate> signatures) {
         try {
             final Evidence parsed = Evidence.parse(proof);
-            final Statement.Kind kind =
-                    parsed.signatures().getFirst().statement().kind();
-            return kind == Statement.Kind.VOTE // a copied directory can lead to other contradictions of an honest node
-                            && parsed.isValid(signatures)
-                    ? parsed.liar()
-                    : null;
+            return parsed.isAboutVotes() && parsed.isValid(signatures) ? parsed.liar() : null;
         } catch (final IllegalArgumentException e) {
             return null;
         }

@@ -69,6 +69,11 @@ public final class ConsensusCodec implements MessageCodec {
     /** Creates a codec. */
     public ConsensusCodec() {}
 
+    /** Returns whether a message requests frames. Its answer can be hundreds of times as long. */
+    public static boolean requestsFrames(final Message message) {
+        return message instanceof final InEpoch sent && sent.message() instanceof Want;
+    }
+
     @Override
     public int encode(final Message message, final MutableDirectBuffer buffer, final int offset) {
         final MessageHeaderEncoder header = new MessageHeaderEncoder();

@@ -45,6 +45,14 @@ public sealed interface Evidence {
         return isContradiction() && signatures().stream().allMatch(signatures);
     }
 
+    /**
+     * Returns whether the evidence contains a vote. Only such evidence excludes a member, because a copied directory can lead to other
+     * contradictions of an honest node.
+     */
+    default boolean isAboutVotes() {
+        return signatures().getFirst().statement().kind() == Statement.Kind.VOTE;
+    }
+
     /** Returns the encoded evidence, for a file. */
     byte[] toBytes();
 

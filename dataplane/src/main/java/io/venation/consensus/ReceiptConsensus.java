@@ -40,7 +40,7 @@ public class ReceiptConsensus implements Protocol {
     /** Ticks after which a member repeats its last messages, while commands are undecided. */
     private static final int REPEAT_TICKS = 5;
     /** Most undecided frames that a member then offers to the leader. */
-    private static final int OFFER_LIMIT = 16;
+    private static final int OFFER_LIMIT = Block.FRAME_LIMIT;
     /** Most time by which the clock of a leader may be ahead of that of a voter. */
     private static final long CLOCK_LIMIT_MS = 1_000;
 
@@ -71,6 +71,8 @@ public class ReceiptConsensus implements Protocol {
     private long proposedRound;
     /** The last round that this member has given up. This decision is durable. */
     private long givenUpRound;
+    /** The same, but this decision can still be on its way to the disk. */
+    private long givingUpRound;
 
     /** Whether the last vote is on its way to the disk. Each write needs memory, so this member does not vote again until then. */
     private boolean isWriting;
@@ -135,7 +137,7 @@ public class ReceiptConsensus implements Protocol {
         final Ballot last = safety.state().ballot();
         final Block voted = blocks.get(last.block());
         if (voted != null) { // otherwise it is decided, or there was no vote
-            send(last, voted);
+            persist(() -> send(last, voted)); // after a failure of the member alone, the vote may not be durable yet
         }
         tick();
     }
@@ -382,6 +384,7 @@ public class ReceiptConsensus implements Protocol {
     /** Gives up all rounds up to the last one of a turn. */
     private void giveUp(final long round) {
         if (safety.giveUp(round, chain.highest().round())) {
+            givingUpRound = round;
             timer.onGiveUp(host.nanoTime());
             persist(() -> {
                 givenUpRound = round;
@@ -411,7 +414,7 @@ public class ReceiptConsensus implements Protocol {
         if (certificate != null) {
             checks.add(certificate);
             learn(certificate);
-        } else if (turns.joinedRound() >= Math.max(round(), givenUpRound + 1)) {
+        } else if (turns.joinedRound() >= Math.max(round(), givingUpRound + 1)) {
             giveUp(turns.joinedRound());
         }
     }
@@ -593,6 +596,7 @@ public class ReceiptConsensus implements Protocol {
     private void onAccusation(final Evidence evidence) {
         if (committee.members().contains(evidence.liar())
                 && !detector.proven().contains(evidence.liar())
+                && evidence.isAboutVotes()
                 && evidence.isContradiction()) {
             checks.check(evidence.signatures(), () -> detector.add(evidence));
         }

@@ -53,7 +53,7 @@ final class PlantedConsensusBugsTest {
                     }
                 })),
         FORGETS_ITS_LOCK_AT_A_RESTART(
-                1,
+                4,
                 () -> of((host, committee, log) -> new Member(host, committee, log) {
                     @Override
                     void restore(final Durable durable) {
@@ -69,7 +69,7 @@ final class PlantedConsensusBugsTest {
                     }
                 })),
         VOTES_BEFORE_THE_FSYNC(
-                6,
+                3,
                 () -> of((host, committee, log) -> new Member(
                         new HostDecorator(host) {
                             @Override
@@ -81,7 +81,7 @@ final class PlantedConsensusBugsTest {
                         committee,
                         log))),
         PROPOSES_BEFORE_THE_FSYNC(
-                24,
+                22,
                 () -> of((host, committee, log) -> new Member(
                         new HostDecorator(host) {
                             @Override
@@ -106,7 +106,7 @@ final class PlantedConsensusBugsTest {
                     }
                 })),
         VOTES_FOR_ANY_TIME(
-                1,
+                5,
                 () -> of((host, committee, log) -> new Member(host, committee, log) {
                     @Override
                     boolean isTimely(final Block block) {

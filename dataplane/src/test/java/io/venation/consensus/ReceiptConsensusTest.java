@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.consensus.ConsensusMessage.Accusation;
 import io.venation.consensus.ConsensusMessage.Commands;
+import io.venation.consensus.ConsensusMessage.Durable;
 import io.venation.consensus.ConsensusMessage.Found;
+import io.venation.consensus.ConsensusMessage.GiveUp;
 import io.venation.consensus.ConsensusMessage.Proposal;
 import io.venation.consensus.ConsensusMessage.Vote;
 import io.venation.consensus.ConsensusMessage.Want;
@@ -406,5 +409,96 @@ final class ReceiptConsensusTest {
         }
         known.check(committee.startCertificate(), count::incrementAndGet);
         assertEquals(1, count.get());
+    }
+
+    /** Has a disk that completes no write. */
+    private static Host stuck(final Host host, final List<Message> writes) {
+        return new HostDecorator(host) {
+            @Override
+            public void persist(final Message state, final Runnable onDurable) {
+                writes.add(state);
+            }
+        };
+    }
+
+    /** After a failure, a node starts its member with the last state in memory. The write of this state may never end. */
+    @Test
+    void shouldNotSendTheLastVoteBeforeItIsDurable() {
+        final List<Message> writes = new ArrayList<>();
+        start(0, host -> stuck(host, writes)).consensus.submit((byte) 1);
+        world.run(10);
+        final Durable state = ((Durable) writes.getFirst()).applyTo(null);
+        assertEquals(1, state.safety().lastRound());
+        final World later = new World(1, Set.of(), null);
+        later.add(later.newId(), state, host -> new Member(new AttackedHost(stuck(host, writes)), committee));
+        later.run(100);
+        assertEquals(List.of(), sent.stream().filter(Proposal.class::isInstance).toList());
+    }
+
+    /** Each time doubles the limit of the next turn. */
+    @Test
+    void shouldGiveUpATurnOnceWhileTheDiskWrites() {
+        final Committee seven = new Committee(
+                committee.scope(),
+                Stream.concat(members.stream(), Stream.generate(world::newId).limit(3))
+                        .toList(),
+                10);
+        final List<Message> writes = new ArrayList<>();
+        world.add(liar, null, host -> new Member(stuck(host, writes), seven));
+        world.run(1);
+        for (final Digest other : seven.members().subList(1, 5)) {
+            final Signature signature = world.sign(other, seven.scope().statement(10, 0));
+            world.protocol(liar, Member.class).onMessage(other, new GiveUp(10, 0, seven.startCertificate(), signature));
+            world.run(5);
+        }
+        assertEquals(1, writes.size());
+    }
+
+    /** The victim must pass all of them to the leader before the time of the last one is over. */
+    @Test
+    void shouldKeepABusyLeaderThatLacksManyCommands() {
+        final Committee longTurns = new Committee(committee.scope(), members, Committee.TURN_LENGTH);
+        members.subList(0, 3).forEach(id -> world.add(id, null, host -> new Member(host, longTurns)));
+        world.run(1);
+        final Member leader = world.protocol(members.getFirst(), Member.class);
+        final Digest other = members.get(3);
+        for (int i = 0; i < 2 * CommandPool.SUBMIT_LIMIT; i++) {
+            final Signature signature = world.sign(other, committee.scope().statement(CommandFrame.id(other, i)));
+            world.protocol(members.get(2), Member.class)
+                    .onMessage(other, new Commands(new CommandFrame(other, i, new byte[0], signature)));
+        }
+        for (int i = 0; i < 100; i++) {
+            leader.consensus.submit((byte) i);
+            world.run(30);
+        }
+        assertEquals(100 + 2 * CommandPool.SUBMIT_LIMIT, leader.decidedCount);
+        assertEquals(members.getFirst(), leader.consensus.leader());
+    }
+
+    /** If a user starts a copy of a node by mistake, both sign their addresses. A liar can send these signatures. */
+    @Test
+    void shouldIgnoreAnAccusationThatIsNotAboutVotes() {
+        final Member member = start(1);
+        final Digest copied = members.get(2);
+        final List<Certificate> signed = Stream.of(liar, copied)
+                .map(value -> new Statement(committee.scope().network(), 1, Statement.Kind.MEMBER, copied, value))
+                .map(statement -> new Certificate(
+                        statement, List.of(new Certificate.Vote(copied, world.sign(copied, statement)))))
+                .toList();
+        member.onMessage(liar, new Accusation(new Evidence.Contradiction(signed.getFirst(), signed.getLast())));
+        world.run(100);
+        assertEquals(Set.of(), member.consensus.proven());
+    }
+
+    /** The others have decided its frames during a cut. It never sees these blocks. */
+    @Test
+    void shouldAcceptCommandsAfterItHasCopiedAState() {
+        final Member member = start(1);
+        while (member.consensus.submit((byte) 1)) {
+            world.run(1);
+        }
+        world.run(10);
+        member.consensus.save(new Position(500, liar, 0));
+        assertTrue(member.consensus.submit((byte) 2));
     }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Shows what one liar could do without the rules for changes of the members. Each bug has the seed that found it. */
 final class PlantedMemberBugsTest {
     private enum Bug {
-        CHANGES_THE_MEMBERS_WITH_ONE_SIGNATURE(0, () -> new MembersScenario() {
+        CHANGES_THE_MEMBERS_WITH_ONE_SIGNATURE(1, () -> new MembersScenario() {
             @Override
             ReplicatedStateMachine machine(final Parts parts) {
                 return new ReplicatedStateMachine(

@@ -80,7 +80,8 @@ final class LedgerMessages {
             }
             if (header.schemaId() == ProposalDecoder.SCHEMA_ID) {
                 final Message decoded = consensusCodec.decode(message, 0, length);
-                inbox.add(from, length, () -> consensus.onMessage(from, decoded));
+                final Inbox target = ConsensusCodec.requestsFrames(decoded) ? frameInbox : inbox;
+                target.add(from, length, () -> consensus.onMessage(from, decoded));
                 return;
             }
             switch (header.templateId()) {
