@@ -24,6 +24,8 @@ final class ShardPlanner {
 
     private final StoreNode node;
     private ShardLoads loads = ShardLoads.NONE;
+    /** Commands without a result. */
+    private int waitingCount;
 
     ShardPlanner(final StoreNode node) {
         this.node = node;
@@ -48,6 +50,9 @@ final class ShardPlanner {
     /** Implements {@link StoreNode#plan}. */
     void plan(
             final Map<Digest, Long> capacities, final Function<Digest, String> zones, final Predicate<Digest> isGone) {
+        if (waitingCount > 0) {
+            return; // without a majority of the ledger, each plan would add the same commands
+        }
         final ShardMap map = node.state().map();
         final boolean isKnown = map.shards().stream()
                 .flatMap(shard -> shard.holders().stream())
@@ -75,6 +80,11 @@ final class ShardPlanner {
         }
     }
 
+    private void submit(final StoreCommand command) {
+        waitingCount++;
+        node.submit(command, result -> waitingCount--);
+    }
+
     /** Lets a node join each shard whose holders are all lost for good. Its frames are lost too, but it can store new ones. */
     private void replaceLostHolders(
             final ShardMap map, final Map<Digest, Long> capacities, final List<StorageNode> members) {
@@ -87,13 +97,11 @@ final class ShardPlanner {
             final boolean isLost = shard.holders().stream()
                     .allMatch(holder -> capacities.getOrDefault(holder, 0L) == StoreLedger.LOST);
             if (isLost && !shard.isChanging()) {
-                node.submit(
-                        StoreCommand.change(
-                                i,
-                                shard.since(),
-                                nodes.get(i % nodes.size()),
-                                shard.holders().getFirst()),
-                        result -> {});
+                submit(StoreCommand.change(
+                        i,
+                        shard.since(),
+                        nodes.get(i % nodes.size()),
+                        shard.holders().getFirst()));
             }
         }
     }
@@ -104,7 +112,7 @@ final class ShardPlanner {
         for (int i = 0; i < before.size(); i++) {
             final Shard shard = before.get(i);
             if (shard.isChanging() && !shard.equals(after.get(i))) {
-                node.submit(StoreCommand.cancel(i, shard.since()), result -> {});
+                submit(StoreCommand.cancel(i, shard.since()));
                 isCancelled = true;
             }
         }
@@ -120,7 +128,7 @@ final class ShardPlanner {
                 slot++;
             }
             final int shard = current.shardOf(slot);
-            node.submit(StoreCommand.split(shard, current.version()), result -> {});
+            submit(StoreCommand.split(shard, current.version()));
             current = current.split(shard);
         }
     }
@@ -156,8 +164,7 @@ final class ShardPlanner {
                         && !before.isChanging()
                         && (i == 0 || isSmall || isRepair)
                         && joinedCounts.merge(shard.joining(), 1, Integer::sum) <= REPAIR_LIMIT) {
-                    node.submit(
-                            StoreCommand.change(index, before.since(), shard.joining(), shard.leaving()), result -> {});
+                    submit(StoreCommand.change(index, before.since(), shard.joining(), shard.leaving()));
                 }
                 next = next.joined(index);
             }

@@ -80,7 +80,7 @@ final class PlantedStoreBugsTest {
                     }
                 })),
         JOINS_WITH_THE_FRAMES_OF_ONE_HOLDER(
-                14, withMachines((store, first, uploadMs) -> new StoreLedger(store, NETWORK, first, uploadMs) {
+                19, withMachines((store, first, uploadMs) -> new StoreLedger(store, NETWORK, first, uploadMs) {
                     @Override
                     int neededCopies(final int holderCount) {
                         return 1;
@@ -93,20 +93,20 @@ final class PlantedStoreBugsTest {
             }
         })),
         FORGETS_OFFERS_AT_A_RESTART(
-                3, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
+                4, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
                     @Override
                     long lowestSweep(final State persisted) {
                         return 0;
                     }
                 })),
         COPIES_FRAMES_WITHOUT_SWEEP_NUMBERS(
-                1, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
+                3, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
                     @Override
                     Offer offer(final Digest frame) {
                         return new Offer(frame, 0);
                     }
                 })),
-        REVIVES_GARBAGE(1, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
+        REVIVES_GARBAGE(24, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
             @Override
             long limitOf(final int shard) {
                 return 0;

@@ -60,6 +60,14 @@ final class ShardPlannerTest {
         }
     }
 
+    /** This ledger never answers, like one without a majority. */
+    @Test
+    void shouldNotRepeatAPlanThatWaitsForTheLedger() {
+        plan(map(), Set.of(nodes.get(2)));
+        world.protocol(nodes.getFirst(), StoreNode.class).plan(capacities, node -> "", nodes.get(2)::equals);
+        assertEquals(16, commands.size());
+    }
+
     @Test
     void shouldLimitTheShardsThatANodeJoins() {
         final List<Shard> shards = new ArrayList<>(map().shards());

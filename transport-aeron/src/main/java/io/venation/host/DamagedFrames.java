@@ -22,6 +22,8 @@ final class DamagedFrames implements AutoCloseable {
     private final Consumer<String> problems;
     private final Set<Digest> frames = new HashSet<>();
     private boolean isChanged;
+    /** Whether the last write has failed. */
+    private boolean hasFailed;
 
     /**
      * Reads the frames.
@@ -69,8 +71,13 @@ final class DamagedFrames implements AutoCloseable {
         isChanged = false;
         try {
             directory.state(NAME, FrameMessages.encode(frames));
+            hasFailed = false;
         } catch (final IOException e) {
-            problems.accept(e.getMessage());
+            saveSoon();
+            if (!hasFailed) {
+                hasFailed = true;
+                problems.accept(e.getMessage());
+            }
         }
     }
 

@@ -10,13 +10,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * Requests frames from other nodes, and from users that store them. Several calls can wait for the same frame of a sender, which sends it
@@ -37,7 +38,9 @@ final class FrameTransfers {
         private final Consumer<byte[]> output;
         private final Map<Digest, List<Consumer<byte[]>>> wanted = new HashMap<>();
         private final Deque<Digest> next = new ArrayDeque<>();
-        private final Set<Digest> requested = new HashSet<>();
+        /** By frame: the time of its request. The oldest one is the first. */
+        private final SequencedMap<Digest, Long> requested = new LinkedHashMap<>();
+
         private boolean isPlanned;
         private long heardNs;
 
@@ -62,12 +65,12 @@ final class FrameTransfers {
             isPlanned = false;
             while (!next.isEmpty() && requested.size() + REQUEST_LIMIT <= WINDOW) {
                 if (requested.isEmpty()) {
-                    heardNs = System.nanoTime();
+                    heardNs = clock.nanoTime();
                 }
                 final byte[] digests = new byte[Math.min(REQUEST_LIMIT, next.size()) * ReceiptLayout.DIGEST_LENGTH];
                 for (int offset = 0; offset < digests.length; offset += ReceiptLayout.DIGEST_LENGTH) {
                     final Digest frame = next.remove();
-                    requested.add(frame);
+                    requested.put(frame, clock.nanoTime());
                     frame.write(digests, offset);
                 }
                 output.accept(Requests.encode((buffer, header) -> new ReadFramesEncoder()
@@ -78,19 +81,31 @@ final class FrameTransfers {
         }
 
         private void receive(final Digest digest, final byte[] frame) {
-            if (requested.remove(digest)) {
-                heardNs = System.nanoTime();
-                wanted.remove(digest).forEach(then -> then.accept(frame));
-                request();
+            final Long requestedNs = requested.get(digest);
+            if (requestedNs == null) {
+                return;
             }
+            heardNs = clock.nanoTime();
+            finish(digest, frame);
+            // If the sender answers much later requests, it has not received the earlier one, or the answer is lost.
+            while (!requested.isEmpty() && requestedNs - requested.firstEntry().getValue() > SILENCE_NS) {
+                finish(requested.firstEntry().getKey(), null);
+            }
+            request();
+        }
+
+        private void finish(final Digest digest, final byte[] frame) {
+            requested.remove(digest);
+            wanted.remove(digest).forEach(then -> then.accept(frame));
         }
 
         private boolean isSilent() {
-            return !requested.isEmpty() && System.nanoTime() - heardNs > SILENCE_NS;
+            return !requested.isEmpty() && clock.nanoTime() - heardNs > SILENCE_NS;
         }
     }
 
     private final NodeThread thread;
+    private final NanoClock clock;
     private final BiConsumer<Digest, byte[]> output;
     private final Map<Object, Source> sources = new HashMap<>();
 
@@ -98,10 +113,12 @@ final class FrameTransfers {
      * Creates an object that has requested nothing yet.
      *
      * @param thread of the owner.
+     * @param clock  measures how long a sender is silent.
      * @param output sends a message to a node.
      */
-    FrameTransfers(final NodeThread thread, final BiConsumer<Digest, byte[]> output) {
+    FrameTransfers(final NodeThread thread, final NanoClock clock, final BiConsumer<Digest, byte[]> output) {
         this.thread = thread;
+        this.clock = clock;
         this.output = output;
         thread.after(CHECK_MS, this::check);
     }

@@ -9,6 +9,7 @@ import io.venation.receipt.Digest;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,6 +37,8 @@ final class HolderPlan {
     private SortedMap<Integer, Long> losses = Collections.emptySortedMap();
     /** By node that does not run: since when. */
     private final Map<Digest, Long> goneNs = new HashMap<>();
+    /** Removed nodes that this one has reported to the ledger. */
+    private final Set<Digest> reported = new HashSet<>();
     /** Whether a command about the capacity is on its way. */
     private boolean isTelling;
     /** When this node has last measured the reads. */
@@ -98,6 +101,11 @@ final class HolderPlan {
     }
 
     private void plan(final long nowNs) {
+        capacities.forEach((each, capacity) -> { // the node that has removed it can have stopped, or can have no store
+            if (capacity != StoreLedger.LOST && owner.isRemoved(each) && reported.add(each)) {
+                node.submit(StoreCommand.lose(each), result -> {});
+            }
+        });
         node.plan(capacities, owner::zoneOf, each -> goneNs.containsKey(each) && nowNs - goneNs.get(each) > graceNs);
     }
 

@@ -12,12 +12,15 @@ import io.venation.receipt.ReceiptLayout;
 import io.venation.store.FrameStore;
 import io.venation.store.MappedFrameStore;
 import io.venation.store.Scrub;
+import io.venation.store.StoreFiles;
 import io.venation.store.StoreListener;
 import io.venation.store.StoreOptions;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,6 +38,9 @@ import java.util.stream.Stream;
 
 /** The frames that a node keeps on its disk for the network. One thread, that of the {@link NetworkStore}. */
 final class KeptFrames implements AutoCloseable {
+    /** An empty file in the store. The path says nothing, because a symbolic link or a mount can lead to the store. */
+    static final String MARKER = "of-network";
+
     /** Time in which a scrub verifies all frames, unless there are too many for {@link #SHORTEST_STEP_MS}. */
     private static final long SCRUB_MS = TimeUnit.DAYS.toMillis(7);
     /** Shortest time between two steps of a scrub. They read up to 4 MB/s. */
@@ -124,6 +130,15 @@ final class KeptFrames implements AutoCloseable {
                         }
                     }
                 });
+        try {
+            if (Files.notExists(directory.resolve(MARKER), LinkOption.NOFOLLOW_LINKS)) {
+                Files.createFile(directory.resolve(MARKER));
+                StoreFiles.PLAIN.forceDirectory(directory);
+            }
+        } catch (final IOException e) {
+            disk.close();
+            throw e;
+        }
         scrub = scrubFromAnywhere();
         releaseSoon(); // the previous process can have ended before it released the space
     }

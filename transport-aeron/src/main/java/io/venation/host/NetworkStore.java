@@ -59,6 +59,9 @@ final class NetworkStore implements FrameHost, StoreAccess {
     /** The thread of this object can wait for a disk that has failed. */
     private static final long STATUS_MS = 20_000;
 
+    /** Name of the file with the durable state. */
+    static final String STATE = "shards";
+
     /** Time for a new node to copy the ledger. */
     static final long START_NS = TimeUnit.SECONDS.toNanos(20);
 
@@ -125,7 +128,7 @@ final class NetworkStore implements FrameHost, StoreAccess {
         this.ledger = ledger;
         self = owner.id().digest();
         thread = new NodeThread(NAME, () -> {}, errors);
-        transfers = new FrameTransfers(thread, peers::send);
+        transfers = new FrameTransfers(thread, SystemNanoClock.INSTANCE, peers::send);
         reports = new DiskReports(thread, peers::send);
         checks = new FrameChecks(thread, peers::send);
         uploads = new FrameUploads(thread, () -> node);
@@ -140,7 +143,7 @@ final class NetworkStore implements FrameHost, StoreAccess {
                         SystemEpochClock.INSTANCE,
                         new SecureRandom(),
                         errors),
-                "shards",
+                STATE,
                 codec,
                 peers::send);
     }
@@ -173,7 +176,7 @@ final class NetworkStore implements FrameHost, StoreAccess {
     private boolean start(final NodeDirectory directory) {
         final State state;
         try {
-            final byte[] bytes = directory.state("shards");
+            final byte[] bytes = directory.state(STATE);
             state = bytes == null ? null : (State) codec.decode(new UnsafeBuffer(bytes), 0, bytes.length);
             requireFrames(state);
             damaged = new DamagedFrames(thread, directory, owner::onProblem);
@@ -208,7 +211,7 @@ final class NetworkStore implements FrameHost, StoreAccess {
         if (state != null
                 && MappedFrameStore.suite(directory).isEmpty()
                 && state.map().shards().stream()
-                        .anyMatch(shard -> shard.holders().contains(self))) {
+                        .anyMatch(shard -> shard.holders().contains(self) || self.equals(shard.joining()))) {
             throw new IOException(
                     "contains no store, but the network relies on the frames there. Start a new node in another"
                             + " directory with a line from `venation node invite`. The other nodes copy the frames to it");

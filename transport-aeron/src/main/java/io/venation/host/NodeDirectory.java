@@ -145,7 +145,8 @@ public final class NodeDirectory {
      * @param store directory of a store.
      */
     public static boolean isOfNetwork(final Path store) {
-        return store.endsWith(FRAMES) && Files.exists(store.resolveSibling(NETWORK));
+        return Files.exists(store.resolve(KeptFrames.MARKER))
+                || store.endsWith(FRAMES) && Files.exists(store.resolveSibling(NETWORK)); // of an earlier build
     }
 
     /** Returns the directory for the frames of the network. */

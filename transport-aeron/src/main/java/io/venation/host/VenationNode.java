@@ -213,6 +213,9 @@ public final class VenationNode implements AutoCloseable {
     }
 
     private void start() throws IOException {
+        if (!context.usesStore && directory.state(NetworkStore.STATE) != null) { // the others would wait for it
+            throw new IOException(directory.path() + " contains a node that stores frames. Start it with --store");
+        }
         directory.invitationKey(); // now, because two commands at once would make two
         previousAddress = directory.lastAddress();
         directory.address(address);
@@ -311,6 +314,11 @@ public final class VenationNode implements AutoCloseable {
     /** Returns whether another node runs, as far as this one knows. */
     boolean isAlive(final Digest node) {
         return members.isAlive(node);
+    }
+
+    /** Returns whether a node has been removed from the network. */
+    boolean isRemoved(final Digest node) {
+        return members.isRemoved(node);
     }
 
     /** Returns the zone of a node, or nothing. */

@@ -112,6 +112,8 @@ final class NetworkStoreCommandTest {
             protectNames();
         }
         assertFails("frames of a network", CommandRun.of("store", "sweep", "--store", path("node/frames")));
+        final Path link = Files.createSymbolicLink(Path.of(path("link")), Path.of(path("node/frames")));
+        assertFails("frames of a network", CommandRun.of("store", "sweep", "--store", link.toString()));
         assertFails("", run("node", "store", "ls"));
     }
 

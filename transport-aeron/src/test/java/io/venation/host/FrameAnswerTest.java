@@ -2,6 +2,7 @@ package io.venation.host;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +20,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -31,7 +34,8 @@ final class FrameAnswerTest {
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
     private final NodeThread thread = new NodeThread("frames", () -> {}, errors::add);
     private final NodeCounters counters = new NodeCounters();
-    private final FrameTransfers transfers = new FrameTransfers(thread, (node, message) -> {});
+    private final AtomicLong nowNs = new AtomicLong();
+    private final FrameTransfers transfers = new FrameTransfers(thread, nowNs::get, (node, message) -> {});
 
     /** Its node knows no sweep yet, so it begins no put. */
     private final FrameUploads uploads = new FrameUploads(thread, () -> new StoreNode(null, null, null, null));
@@ -102,6 +106,29 @@ final class FrameAnswerTest {
                 assertTrue(answer.frame() == null || Digest.of(answer.frame()).equals(answer.digest()));
             }
         }
+    }
+
+    /** A request is lost if its connection ends. The node must not wait for the frame as long as other frames arrive. */
+    @Test
+    void shouldGiveUpALostRequestToABusyNode() {
+        final Digest node = Digest.of();
+        final CompletableFuture<byte[]> lost = new CompletableFuture<>();
+        thread.call(() -> {
+                    transfers.fetch(node, answer().digest(), lost::complete);
+                    return true;
+                })
+                .join();
+        for (int second = 0; second <= 6; second++) {
+            assertFalse(lost.isDone());
+            final CompletableFuture<byte[]> other = new CompletableFuture<>();
+            thread.run(() -> {
+                transfers.fetch(node, right.digest(), other::complete);
+                thread.run(() -> transfers.onFrame(node, right.digest(), right.frame())); // after the request
+            });
+            assertArrayEquals(right.frame(), other.join());
+            thread.call(() -> nowNs.addAndGet(TimeUnit.SECONDS.toNanos(1))).join();
+        }
+        assertNull(lost.getNow(right.frame()));
     }
 
     /** A user offers a frame, and answers the request for it. Returns what the cache of the node has then. */

@@ -15,6 +15,7 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,6 +179,24 @@ final class KeptFramesTest {
             assertFalse(frames.isWritten(lost));
         });
         use(frames -> assertEquals(Set.of(lost), damaged.all()));
+    }
+
+    /** Without the record, the node would confirm after a restart that a new holder has all its frames. */
+    @Test
+    void shouldRecordADamagedFrameAfterAFailedWrite() throws IOException {
+        final NodeDirectory directory = new NodeDirectory(folder, new KeyDirectory(folder, new char[0]));
+        final CompletableFuture<String> problem = new CompletableFuture<>();
+        final DamagedFrames first = new DamagedFrames(thread, directory, problem::complete);
+        final Path obstacle = Files.createDirectory(folder.resolve("damaged"));
+        thread.run(() -> first.add(Digest.of(frame(1))));
+        problem.join();
+        Files.delete(obstacle);
+        thread.call(() -> {
+                    first.close();
+                    return true;
+                })
+                .join();
+        assertEquals(Set.of(Digest.of(frame(1))), new DamagedFrames(thread, directory, errors::add).all());
     }
 
     /** Nobody knows what is on the disk. */

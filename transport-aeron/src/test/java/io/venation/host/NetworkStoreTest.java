@@ -14,8 +14,10 @@ import io.venation.cam.ShardLoads;
 import io.venation.cam.ShardMap;
 import io.venation.cam.ShardStatus;
 import io.venation.cam.StorageNode;
+import io.venation.cam.StoreCodec;
 import io.venation.cam.StoreCommand;
 import io.venation.cam.StoreLedger;
+import io.venation.cam.StoreMessage;
 import io.venation.cli.StoreDiskTest;
 import io.venation.codec.node.BooleanType;
 import io.venation.codec.node.ReadFramesEncoder;
@@ -52,6 +54,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -85,10 +88,13 @@ final class NetworkStoreTest {
         return launch(context(number, invitation));
     }
 
-    private NodeContext context(final int number, final Invitation invitation) throws IOException {
+    private NodeDirectory directory(final int number) {
         final Path directory = folder.resolve(String.valueOf(number));
-        return new NodeContext(
-                        new NodeDirectory(directory, new KeyDirectory(NodeDirectory.keysIn(directory), new char[0])))
+        return new NodeDirectory(directory, new KeyDirectory(NodeDirectory.keysIn(directory), new char[0]));
+    }
+
+    private NodeContext context(final int number, final Invitation invitation) throws IOException {
+        return new NodeContext(directory(number))
                 .listen("127.0.0.1:" + FreePort.find(PORT_COUNT))
                 .invitation(invitation)
                 .store()
@@ -229,6 +235,21 @@ final class NetworkStoreTest {
         assertRefusedStart(frames);
         Files.createDirectories(frames); // a disk that is not mounted
         assertRefusedStart(frames);
+
+        final ShardMap map = ReceiptSharding.plan(
+                ShardMap.first(3, List.of(first.id().digest())),
+                Stream.of(first, restarted)
+                        .map(node -> new StorageNode(node.id().digest(), "", 1L << 40))
+                        .toList(),
+                ShardLoads.NONE);
+        final StoreMessage.State joining = new StoreMessage.State(map, 1, 1, null);
+        directory(2).state(NetworkStore.STATE, ProtocolHost.encode(new StoreCodec(), joining));
+        assertRefusedStart(frames);
+
+        final NodeContext withoutStore = new NodeContext(directory(2)).listen("127.0.0.1:" + FreePort.find(PORT_COUNT));
+        assertEquals(
+                folder.resolve("2") + " contains a node that stores frames. Start it with --store",
+                assertThrows(IOException.class, () -> launch(withoutStore)).getMessage());
     }
 
     private void assertRefusedStart(final Path frames) {
@@ -305,6 +326,32 @@ final class NetworkStoreTest {
         contents[0]--;
         assertArrayEquals(contents, read(other, root));
         forgetLosses(other, new RemoteStore(first.address(), null, keys(first)));
+    }
+
+    /** Such a node cannot tell the ledger. Neither can one that stops directly after the removal. */
+    @Test
+    void shouldNoticeThatANodeWithoutAStoreHasRemovedAHolder() throws Exception {
+        final VenationNode first = launch(1, null);
+        final VenationNode lost = launch(2, first.invite(TimeUnit.HOURS.toMillis(1)));
+        final VenationNode plain = launch(new NodeContext(directory(3))
+                .listen("127.0.0.1:" + FreePort.find(PORT_COUNT))
+                .invitation(first.invite(TimeUnit.HOURS.toMillis(1)))
+                .onError(errors::add));
+        awaitHolders(first, 2);
+        while (!plain.isAlive(lost.id().digest())) {
+            TimeUnit.MILLISECONDS.sleep(50);
+        }
+        lost.close();
+        final KeyDirectory keys = directory(3).keys();
+        keys.trustMembers(() -> List.of(TrustedNode.unnamed(plain.id(), List.of(), "")));
+        try (NodeClient operator = NodeClient.connect(plain.address(), null, keys)) {
+            operator.remove(lost.id());
+        }
+        while (StoreLedger.capacities(new CertifiedMap(first.ledger().localState(), first.ledger()::frame))
+                        .get(lost.id().digest())
+                != StoreLedger.LOST) {
+            TimeUnit.MILLISECONDS.sleep(50);
+        }
     }
 
     /** The ledger reports the losses until a sweep has found all frames. It must also look for those without references. */
