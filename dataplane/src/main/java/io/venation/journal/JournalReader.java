@@ -17,6 +17,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.agrona.CloseHelper;
+import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Reads sealed frames from a journal, while another process may write to it. It does not verify them.
@@ -41,6 +42,9 @@ public final class JournalReader implements AutoCloseable {
     private final MemorySegment receipts = arena.allocate((long) ReceiptIds.MAX_COUNT * ReceiptLayout.LENGTH, 64);
     private final ByteBuffer receiptBytes = receipts.asByteBuffer();
     private final ReceiptChain chain;
+
+    /** By sequence: receipts that replace those in the files, until a {@link JournalRepair} has proven them. */
+    final Long2ObjectHashMap<byte[]> unproven = new Long2ObjectHashMap<>();
 
     private FileChannel channel;
     private long segment = NO_SEGMENT;
@@ -82,7 +86,19 @@ public final class JournalReader implements AutoCloseable {
                 channel,
                 frameBytes.clear().limit(limit * SealedFrameLayout.LENGTH),
                 SegmentFiles.offset(sequence - segment));
+        substitute(frameBytes, SealedFrameLayout.RECEIPT_OFFSET, SealedFrameLayout.LENGTH, sequence, limit);
         return length < SealedFrameLayout.LENGTH ? NOT_KEPT : length / SealedFrameLayout.LENGTH;
+    }
+
+    /** Puts the {@link #unproven} receipts of adjacent frames into a buffer. */
+    private void substitute(
+            final ByteBuffer to, final int offset, final int stride, final long sequence, final int count) {
+        for (int i = 0; i < count && !unproven.isEmpty(); i++) {
+            final byte[] receipt = unproven.get(sequence + i);
+            if (receipt != null) {
+                to.put(offset + i * stride, receipt);
+            }
+        }
     }
 
     /**
@@ -235,7 +251,8 @@ public final class JournalReader implements AutoCloseable {
             SegmentHeader.NO_HEAD.write(head, 0);
             return true;
         }
-        if (!hasChain || sequence < chain.length() || !advance(sequence)) {
+        final boolean isNear = sequence >= chain.length() && sequence - chain.length() <= header.segmentFrames();
+        if (!hasChain || !isNear || !advance(sequence)) {
             hasChain =
                     (begin(header.segmentOf(sequence)) || begin(header.segmentOf(sequence - 1))) && advance(sequence);
         }
@@ -325,6 +342,7 @@ public final class JournalReader implements AutoCloseable {
                 return NOT_KEPT;
             }
         }
+        substitute(receiptBytes, 0, ReceiptLayout.LENGTH, sequence, count);
         return count;
     }
 

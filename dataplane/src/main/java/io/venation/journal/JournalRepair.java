@@ -1,5 +1,6 @@
 package io.venation.journal;
 
+import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
@@ -13,7 +14,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.agrona.CloseHelper;
-import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Replaces damaged frames of a journal with valid ones from another site, and finds valid frames for other sites. The
@@ -26,6 +26,9 @@ import org.agrona.collections.Long2ObjectHashMap;
  *   <li>the length of a payload, which only the chain covers. The first frame after which the heads of both sites differ is
  *       the damaged one. A binary search finds it.
  * </ul>
+ *
+ * <p>The other site can be hostile. So the receipts of its frames stay in memory until they lead to the next known chain head. Until then,
+ * these frames remain damaged for all readers, unless they match the receipts on the disk.
  */
 public final class JournalRepair implements AutoCloseable {
     /** Result of {@link #replace}. */
@@ -47,8 +50,6 @@ public final class JournalRepair implements AutoCloseable {
 
     /** First sequence of the segment that is being repaired. The fields below are about it. */
     private long segment = NO_SEGMENT;
-    /** The former receipts of the frames that this object has replaced, by sequence. */
-    private final Long2ObjectHashMap<byte[]> replaced = new Long2ObjectHashMap<>();
 
     private boolean hasNewHeader;
     /** Whether the new header has the chain head of the other site. It must then be proven. */
@@ -110,7 +111,9 @@ public final class JournalRepair implements AutoCloseable {
      * @throws IOException if the disk fails.
      */
     public Result replace(final long sequence, final long address, final Digest chainHead) throws IOException {
-        if (sequence >= control.durable()
+        if (sequence < control.first()
+                || sequence >= control.durable()
+                || reader.isInGap(sequence)
                 || verifier.verify(address, SealedFrameLayout.LENGTH, 1, sequence, true) != 1) {
             return Result.REFUSED;
         }
@@ -139,7 +142,7 @@ public final class JournalRepair implements AutoCloseable {
             }
         }
         if (damaged == JournalControl.NOT_DAMAGED) {
-            segment = NO_SEGMENT; // all of it is proven
+            writeReceipts();
             damaged = end < control.durable() && !reader.isInGap(end) && reader.segmentHeader(end) == null
                     ? end
                     : JournalControl.NOT_DAMAGED;
@@ -150,7 +153,6 @@ public final class JournalRepair implements AutoCloseable {
 
     private void begin(final long first) {
         segment = first;
-        replaced.clear();
         hasNewHeader = false;
         hasForeignHead = false;
         equalBefore = first;
@@ -191,16 +193,39 @@ public final class JournalRepair implements AutoCloseable {
         return Result.REPAIRED;
     }
 
+    /** Writes a frame of the other site, but leaves the receipt on the disk as it is. */
     private void write(final long sequence, final long address) throws IOException {
         final Path path = SegmentFiles.path(directory, segment);
         final long offset = SegmentFiles.offset(sequence - segment);
-        final byte[] receipt = new byte[ReceiptLayout.LENGTH];
-        try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            StoreFiles.read(channel, ByteBuffer.wrap(receipt), offset + SealedFrameLayout.RECEIPT_OFFSET);
-            replaced.putIfAbsent(sequence, receipt);
-            StoreFiles.write(channel, OffHeap.buffer(address, SealedFrameLayout.LENGTH), offset);
+        try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.WRITE)) {
+            StoreFiles.write(channel, OffHeap.buffer(address, SealedFrameLayout.RECEIPT_OFFSET), offset);
+            StoreFiles.write(
+                    channel,
+                    OffHeap.buffer(address + SealedFrameLayout.FRAME_OFFSET, LatticeFrame.LENGTH),
+                    offset + SealedFrameLayout.FRAME_OFFSET);
             StoreFiles.PLAIN.force(path, channel);
         }
+        final byte[] receipt = new byte[ReceiptLayout.LENGTH];
+        OffHeap.get(address + SealedFrameLayout.RECEIPT_OFFSET, receipt, 0, receipt.length);
+        reader.unproven.put(sequence, receipt);
+    }
+
+    /** Ends the repair of the segment, because all of it is proven. */
+    private void writeReceipts() throws IOException {
+        final Path path = SegmentFiles.path(directory, segment);
+        try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.WRITE)) {
+            for (int i = 0; i < control.header().segmentFrames(); i++) {
+                final byte[] receipt = reader.unproven.remove(segment + i);
+                if (receipt != null) {
+                    StoreFiles.write(
+                            channel,
+                            ByteBuffer.wrap(receipt),
+                            SegmentFiles.offset(i) + SealedFrameLayout.RECEIPT_OFFSET);
+                }
+            }
+            StoreFiles.PLAIN.force(path, channel);
+        }
+        segment = NO_SEGMENT;
     }
 
     /**
@@ -220,7 +245,7 @@ public final class JournalRepair implements AutoCloseable {
             write(sequence, address);
             isReplaced = true;
             if (isChained(segment)) {
-                segment = NO_SEGMENT;
+                writeReceipts();
                 control.damaged(JournalControl.NOT_DAMAGED);
                 return Result.REPAIRED;
             }
@@ -232,35 +257,31 @@ public final class JournalRepair implements AutoCloseable {
             control.damaged(middle);
             return isReplaced ? Result.REPAIRED : Result.PENDING;
         }
-        restore();
+        discard();
         control.damaged(findDamage(control.header().segmentOf(sequence)));
         return Result.REFUSED;
     }
 
     /** The length of a payload does not change the digest of its frame. */
     private boolean hasSameDigest(final long sequence, final long address) throws IOException {
-        final long digest = reader.digest(sequence);
-        return digest != 0
+        return reader.readReceipts(sequence, sequence + 1) == 1
                 && OffHeap.isSame(
-                        digest,
+                        reader.receipts() + ReceiptLayout.DIGEST_OFFSET,
                         address + SealedFrameLayout.RECEIPT_OFFSET + ReceiptLayout.DIGEST_OFFSET,
                         ReceiptLayout.DIGEST_LENGTH);
     }
 
-    /** Restores what the frames of the other site have replaced. */
-    private void restore() throws IOException {
-        final Path path = SegmentFiles.path(directory, segment);
-        try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.WRITE)) {
-            for (final Long sequence : replaced.keySet()) {
-                StoreFiles.write(
-                        channel,
-                        ByteBuffer.wrap(replaced.get(sequence)),
-                        SegmentFiles.offset(sequence - segment) + SealedFrameLayout.RECEIPT_OFFSET);
-            }
-            if (hasNewHeader) {
+    /** Ends the repair of the segment, and forgets what the other site has sent. */
+    private void discard() throws IOException {
+        for (int i = 0; i < control.header().segmentFrames(); i++) {
+            reader.unproven.remove(segment + i);
+        }
+        if (hasNewHeader) {
+            final Path path = SegmentFiles.path(directory, segment);
+            try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.WRITE)) {
                 StoreFiles.writeZeroes(channel, 0, SegmentHeader.PAGE_LENGTH);
+                StoreFiles.PLAIN.force(path, channel);
             }
-            StoreFiles.PLAIN.force(path, channel);
         }
         segment = NO_SEGMENT;
     }
@@ -308,7 +329,7 @@ public final class JournalRepair implements AutoCloseable {
     public long findDamage(final long first) throws IOException {
         reader.reopen();
         if (reader.segmentHeader(first) == null) {
-            return first;
+            return reader.isInGap(first) ? JournalControl.NOT_DAMAGED : first;
         }
         final long damaged = nextDamaged(first);
         return damaged == JournalControl.NOT_DAMAGED && !isChained(first) ? first : damaged;

@@ -2,6 +2,8 @@ package io.venation.journal;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -182,5 +184,49 @@ final class JournalRepairTest {
         }
         assertEquals(changed.length, repair(first));
         assertRepaired();
+    }
+
+    /** The other site sends one frame, and no more. */
+    @Test
+    void shouldNotKeepAFrameBeforeItIsProven() throws Exception {
+        damage(0, SegmentFiles.offset(3) + SealedFrameLayout.RECEIPT_OFFSET);
+        try (JournalControl control = JournalControl.open(damaged);
+                JournalRepair repair = new JournalRepair(damaged, control, frames.kernels);
+                JournalRepair reader = new JournalRepair(damaged, control, frames.kernels)) {
+            repair.replace(3, frames.seal(3, 1, 77), repair.chainHead(3));
+            assertNotEquals(JournalControl.NOT_DAMAGED, control.damaged());
+            assertEquals(0, reader.find(3));
+        }
+        assertEquals(1, repair(3));
+        assertRepaired();
+    }
+
+    /** Nothing could prove them. */
+    @Test
+    void shouldRefuseFramesForAGap() throws Exception {
+        final long missing = (SEGMENT_COUNT + 1L) * NumberedFrames.SEGMENT_FRAMES;
+        try (FrameJournal journal = FrameJournal.open(damaged, frames.kernels, SystemEpochClock.INSTANCE, false);
+                JournalRepair repair = new JournalRepair(damaged, journal.control(), frames.kernels)) {
+            final Digest head = journal.chainHead();
+            journal.restart(missing + NumberedFrames.SEGMENT_FRAMES, new Digest(1, 2, 3, 4));
+            frames.append(journal, 1);
+            journal.force();
+            assertEquals(JournalControl.NOT_DAMAGED, repair.findDamage(missing));
+            assertEquals(JournalRepair.Result.REFUSED, repair.replace(missing, frames.seal(missing, 1, 77), head));
+            assertFalse(Files.exists(segment(SEGMENT_COUNT + 1)));
+        }
+    }
+
+    /** Otherwise two requests of a sink could let the source read all receipts of its journal. */
+    @Test
+    void shouldReadOnlyOneSegmentForADistantChainHead() throws Exception {
+        damage(1, SegmentFiles.offset(3) + 70);
+        final long distant = 3L * NumberedFrames.SEGMENT_FRAMES + 2;
+        try (JournalControl control = JournalControl.open(damaged);
+                JournalRepair repair = new JournalRepair(damaged, control, frames.kernels)) {
+            final Digest head = repair.chainHead(distant);
+            repair.chainHead(1);
+            assertEquals(head, repair.chainHead(distant));
+        }
     }
 }

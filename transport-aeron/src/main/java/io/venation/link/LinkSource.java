@@ -5,6 +5,7 @@ import io.venation.aeron.LineStatus;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
+import io.venation.journal.JournalReader;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
 import io.venation.session.SessionContext;
@@ -88,6 +89,7 @@ public final class LinkSource implements Agent, AutoCloseable {
                     "cannot be written by this user. The source records there how far its sinks are");
         }
         control.peers().forEach(peer -> peer.streaming(false));
+        recoverAtStart();
         signer = HeadSigner.of(context, options.directory(), control, options.log());
         try {
             server = new SessionServer(
@@ -158,7 +160,27 @@ public final class LinkSource implements Agent, AutoCloseable {
         final long written = control.written();
         final boolean isOld = written == checkedWritten;
         checkedWritten = written;
-        if (isOld && written != control.durable() && !StoreLock.isHeld(options.directory())) {
+        if (isOld && written != control.durable()) {
+            reopen();
+        }
+    }
+
+    /** After a loss of power, the control file can lack durable frames. A sink that has them would seem to have another history. */
+    private void recoverAtStart() throws IOException {
+        try (JournalReader reader = new JournalReader(options.directory(), control, context.kernels())) {
+            final long durable = control.durable();
+            if (reader.read(durable, durable + 1) == 1) {
+                reopen();
+            }
+        } catch (final IOException e) {
+            control.close();
+            throw e;
+        }
+    }
+
+    /** Recovers the end of the journal, unless it has a writer. */
+    private void reopen() throws IOException {
+        if (!StoreLock.isHeld(options.directory())) {
             try {
                 FrameJournal.open(options.directory(), context.kernels(), SystemEpochClock.INSTANCE, control.isCopy())
                         .close();

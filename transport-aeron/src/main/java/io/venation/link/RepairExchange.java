@@ -114,6 +114,9 @@ final class RepairExchange implements AutoCloseable {
                         + " do not fit into this journal");
             }
         }
+        if (control.damaged() != sequence) { // a reader can report it again, until its receipt is proven
+            requested = JournalControl.NOT_DAMAGED;
+        }
     }
 
     /**

@@ -195,6 +195,25 @@ final class LinkTest {
         assertSame(origin, folder.resolve("second"));
     }
 
+    /** The writer forces the frames, but not the control file. */
+    @Test
+    void shouldFindTheDurableFramesAfterALossOfPower() throws Exception {
+        write(10);
+        final byte[] old = Files.readAllBytes(origin.resolve("control"));
+        write(10);
+        try (LinkSource source = source(origin, 0);
+                LinkSink sink = sink("copy", false)) {
+            Turns.until(() -> hasAll(source, "copy"), source, sink);
+        }
+        Files.write(origin.resolve("control"), old);
+        port = FreePort.find();
+        try (LinkSource source = source(origin, 0);
+                LinkSink sink = sink("copy", false)) {
+            assertEquals(20, source.control().durable());
+            Turns.until(() -> hasAll(source, "copy"), source, sink);
+        }
+    }
+
     /** After a loss of power, the writer gives the sequences of lost frames to new ones. */
     @Test
     void shouldSendOnlyDurableFrames() throws Exception {
