@@ -187,10 +187,10 @@ public final class SecureClient implements AutoCloseable {
         attempt.setSoTimeout(timeoutMs);
         final SecureConnection connected = authenticate(attempt);
         connected.recordNewKey(keys);
+        expectedNode = connected.peer(); // the handler continues with the same node only
         connected.sendGreeting(new Greeting(clientId, handler.onConnect(connected)));
         final Greeting greeting = readGreeting(connected);
         attempt.setSoTimeout(0); // from now on, the timer detects a lost connection
-        expectedNode = connected.peer(); // sessions continue with the same node only
         connection = connected;
         isConnected = true;
         pauseLimitNs = INTERVAL_NS;

@@ -53,7 +53,7 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
     private final PeerCheck peer;
     private final SecretKey secret;
     private final ConnectionInput input;
-    private final AtomicBoolean isWriting = new AtomicBoolean();
+    private final AtomicBoolean isWriting = new AtomicBoolean(true); // no heartbeat before the greeting
     /** Protects {@link #sent}. */
     private final Lock sending = new ReentrantLock();
     /** Buffer for the messages to the peer. It has space for the longest one so far, and its length. */
@@ -178,6 +178,7 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
                 .sender(greeting.numbers().sender() & 0xFFFF_FFFFL)
                 .receiver(greeting.numbers().receiver() & 0xFFFF_FFFFL);
         send(out, encoder.encodedLength());
+        isWriting.set(false);
     }
 
     private void send(final UnsafeBuffer out, final int bodyLength) throws IOException {

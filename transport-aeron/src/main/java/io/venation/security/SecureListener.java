@@ -215,8 +215,22 @@ public final class SecureListener implements AutoCloseable {
         }
     }
 
-    private synchronized void greet(final ClientId id, final SecureConnection connection, final Greeting greeting)
+    private void greet(final ClientId id, final SecureConnection connection, final Greeting greeting)
             throws IOException {
+        final KeyNumbers numbers = connect(id, connection);
+        connection.sendGreeting(new Greeting(greeting.clientId(), numbers)); // without the lock, because it can block
+        synchronized (this) {
+            final Client client = clients.get(id);
+            if (client == null || client.connection != connection) {
+                throw new IOException("closed");
+            }
+            client.handler.onReady(connection, greeting.numbers());
+            client.handler.onOpen(connection);
+        }
+    }
+
+    /** Makes a connection the current one of its client. Returns the numbers under which this end receives. */
+    private synchronized KeyNumbers connect(final ClientId id, final SecureConnection connection) throws IOException {
         if (isClosed) {
             throw new IOException("closed");
         }
@@ -235,9 +249,7 @@ public final class SecureListener implements AutoCloseable {
         }
         client.connection = connection;
         client.isLost = false;
-        connection.sendGreeting(new Greeting(greeting.clientId(), client.handler.onConnect(connection)));
-        client.handler.onReady(connection, greeting.numbers());
-        client.handler.onOpen(connection);
+        return client.handler.onConnect(connection);
     }
 
     private synchronized ConnectionHandler client(final ClientId id) throws IOException {

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Records the events of a connection, so that a test can wait for them. */
-final class RecordedConnection implements ConnectionHandler {
+class RecordedConnection implements ConnectionHandler {
     private static final AtomicInteger NUMBERS = new AtomicInteger();
 
     /** A handshake: its keys, the numbers of this end, and those of the peer. */

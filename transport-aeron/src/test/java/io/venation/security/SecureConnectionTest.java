@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -228,6 +229,32 @@ class SecureConnectionTest {
                         + keysA.key().id(),
                 connect(null).awaitEnd());
         assertTrue(accepted.isEmpty());
+    }
+
+    /** The handler has installed keys for the first node, although that connection ends before its greeting. */
+    @Test
+    void shouldNotConnectAHandlerToTwoNodes() throws Exception {
+        final KeyDirectory keysC = new KeyDirectory(folder.resolve("c"), new char[0]);
+        trust(keysA, "site-c", keysC.key().id());
+        trust(keysC, "site-a", keysA.key().id());
+        skipFiveSeconds();
+        final CompletableFuture<Void> replaced = new CompletableFuture<>();
+        final RecordedConnection client = new RecordedConnection() {
+            @Override
+            public KeyNumbers onConnect(final ConnectionKeys keys) {
+                if (!replaced.isDone()) {
+                    listener.close();
+                    replaced.complete(null);
+                }
+                return super.onConnect(keys);
+            }
+        };
+        final InetSocketAddress address = new InetSocketAddress(HOST, listener.port());
+        open.add(SecureClient.open(HOST, address.getPort(), null, keysA, client, this::nanoTime));
+        replaced.join();
+        open.add(SecureListener.open(address, keysC, node -> new RecordedConnection(), this::nanoTime));
+        final String reason = client.awaitEnd();
+        assertTrue(reason.contains(" is site-c, not site-b."), reason);
     }
 
     @Test
