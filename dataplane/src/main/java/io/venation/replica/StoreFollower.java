@@ -9,6 +9,7 @@ import io.venation.store.FollowedStore;
 import io.venation.store.FrameSourceException;
 import io.venation.store.LocalStore;
 import io.venation.store.LogHandler;
+import io.venation.store.LogLimit;
 import io.venation.store.LogPosition;
 import io.venation.store.StoreLog;
 import java.io.IOException;
@@ -117,7 +118,7 @@ public final class StoreFollower implements AutoCloseable {
      * at {@code sequence}. A snapshot contains its root and this sequence.
      *
      * @param root            digest of a root of the source.
-     * @param sequence        of the source's log, at or before the root's pin.
+     * @param sequence        of the source's log. If the root's pin does not follow, the follower copies all current roots.
      * @param target          receives frames and roots, and saves the position.
      * @param source          the store to follow. A reader can use {@code VerifyPolicy.NEVER}, because the follower
      *                        verifies all frames.
@@ -142,8 +143,30 @@ public final class StoreFollower implements AutoCloseable {
             throws IOException {
         final StoreFollower follower =
                 new StoreFollower(target, source, kernels, digestAlgorithm, options, clock, listener);
-        follower.begin(remembered(target, source).orElseGet(() -> source.logPosition(sequence)), root);
+        final Optional<LogPosition> saved = remembered(target, source);
+        follower.begin(saved.isPresent() ? saved.get() : positionBefore(source, root, sequence), root);
         return follower;
+    }
+
+    /** Returns the position of a sequence, or null if the pin of a root does not follow. A snapshot can come from another store. */
+    private static LogPosition positionBefore(final FollowedStore source, final Digest root, final long sequence)
+            throws IOException {
+        final LogPosition position = source.logPosition(sequence);
+        final Set<Digest> pinned = new HashSet<>();
+        final LogHandler pins = new LogHandler() {
+            @Override
+            public void onPin(final long pinSequence, final long digest) {
+                pinned.add(Digest.read(digest));
+            }
+        };
+        try (StoreLog log = source.log(position, LogLimit.PUBLISHED)) {
+            int count;
+            do {
+                pinned.clear();
+                count = log.poll(pins, POLL_COUNT);
+            } while (count > 0 && !pinned.contains(root));
+            return count == 0 ? null : position; // if the log does not continue there, the follower reports that
+        }
     }
 
     /** Returns the saved position. Ignores it if the target may have lost roots that it had copied before. */

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -65,6 +66,15 @@ final class FollowedPosition {
         final Matcher name = NAME.matcher(path.getFileName().toString());
         return name.matches()
                 && read(path.getParent(), UUID.fromString(name.group(1))).isEmpty();
+    }
+
+    /** Returns whether a store has positions, but none in the log of a source. */
+    static boolean hasOnlyOthers(final Path directory, final UUID source) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return Files.notExists(path(directory, source))
+                    && files.anyMatch(
+                            file -> NAME.matcher(file.getFileName().toString()).matches());
+        }
     }
 
     /** Replaces the file. */

@@ -547,6 +547,16 @@ public final class MappedFrameStore implements LocalStore {
         }
     }
 
+    /**
+     * Returns whether this store has followed other stores, but never a certain one.
+     *
+     * @param source id of that store.
+     * @throws IOException if the directory cannot be read.
+     */
+    public boolean followsOnlyOthers(final UUID source) throws IOException {
+        return FollowedPosition.hasOnlyOthers(directory, source);
+    }
+
     @Override
     public void remember(final LogPosition position) {
         assert owner.check();

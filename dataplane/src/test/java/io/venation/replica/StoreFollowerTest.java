@@ -247,6 +247,26 @@ class StoreFollowerTest {
         assertFalse(heard.getFirst().endsWith("."), heard::toString);
     }
 
+    /** A snapshot that was copied from another store has a sequence of that store. */
+    @Test
+    void shouldSkipNothingIfTheSequenceIsBehindThePin() throws IOException {
+        final Snapshot first = snapshot("first", SnapshotFixture.bytes(2, 300_000));
+        final Snapshot second = snapshot("second", SnapshotFixture.bytes(3, 300_000));
+        final Snapshot third = snapshot("third", SnapshotFixture.bytes(4, 300_000));
+        final Snapshot foreign = new Snapshot(
+                first.digest(),
+                first.name(),
+                first.root(),
+                first.kind(),
+                first.length(),
+                third.sequence(),
+                first.created());
+        try (StoreFollower follower = from(foreign, false)) {
+            run(follower);
+            assertHas(first, second, third);
+        }
+    }
+
     @Test
     void shouldGiveUpOnAStoreThatNamesRootsWithoutEnd() throws IOException {
         try (StoreFollower follower = StoreFollower.resume(

@@ -65,6 +65,10 @@ final class FollowRunner implements FollowListener {
             final Suite suite,
             final Optional<Digest> snapshot)
             throws IOException {
+        if (options.isMirror() && target.followsOnlyOthers(followed.storeId())) { // the source may have lost its disk
+            throw new CommandFailure(source + ": TARGET is a copy of another store, and would lose its roots. To follow"
+                    + " this store too, run the command once without --mirror");
+        }
         try (StoreFollower follower = follower(followed, target, suite, snapshot)) {
             while (true) {
                 final int work = follower.doWork();

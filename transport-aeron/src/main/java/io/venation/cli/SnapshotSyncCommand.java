@@ -111,7 +111,8 @@ final class SnapshotSyncCommand extends StorageCommand {
     @Option(
             names = "--mirror",
             description =
-                    "With --follow: when SOURCE unpins a root, unpin it in TARGET too, even if TARGET had pinned it itself"
+                    "With --follow: when SOURCE unpins a root, unpin it in TARGET too, even if TARGET had pinned it itself."
+                            + " The first run can also unpin all roots that SOURCE lacks"
                             + " (default: TARGET keeps all roots).")
     private boolean mirror;
 

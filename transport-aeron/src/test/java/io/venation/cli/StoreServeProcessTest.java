@@ -382,6 +382,9 @@ final class StoreServeProcessTest {
             }
             assertEquals(1, following.process().waitFor());
         }
+        final CommandRun restarted = CommandRun.of(
+                "snapshot", "sync", other.toString(), target.toString(), "--follow", "--until-current", "--mirror");
+        assertTrue(restarted.err().contains("TARGET is a copy of another store"), restarted::toString);
         assertEquals(1, roots(target));
     }
 
