@@ -8,6 +8,8 @@ import io.venation.object.ObjectReader;
 import io.venation.receipt.Digest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
@@ -79,12 +82,13 @@ public final class FileTreeRestorer {
      * Writes a file.
      *
      * @param root   of a file.
+     * @param mode   permission bits from the entry of its directory. Without them, an existing target keeps its own, and a new one gets 0644.
      * @param target result of {@link SourcePaths#fileTarget}.
      * @return the totals.
      * @throws FileTreeException if a write fails.
      * @throws io.venation.object.ObjectDamageException if a frame is missing or damaged; the target is then unchanged.
      */
-    public Restored restoreFile(final Digest root, final Path target) {
+    public Restored restoreFile(final Digest root, final OptionalInt mode, final Path target) {
         TemporaryFiles.removeAbandoned(target.getParent());
         return restore(target.getParent(), RawPath.name(target), true, (tree, committer) -> {
             files.open(root);
@@ -93,9 +97,15 @@ public final class FileTreeRestorer {
                     committer,
                     RawPath.name(target),
                     files.length(),
-                    ROOT_FILE_MODE,
+                    mode.isPresent() ? mode.getAsInt() : modeOf(target),
                     FileTime.from(Instant.now()));
         });
+    }
+
+    private static int modeOf(final Path target) throws IOException {
+        return Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)
+                ? FileState.of(target, LinkOption.NOFOLLOW_LINKS).mode()
+                : ROOT_FILE_MODE;
     }
 
     /**
@@ -162,7 +172,9 @@ public final class FileTreeRestorer {
                     LockSupport.parkNanos(ROOM_WAIT_NS);
                 }
             }
-            tree.finish();
+            while (!tree.finish()) {
+                progress.accept(byteCount);
+            }
         } catch (final IOException e) {
             throw new FileTreeException(folder, e);
         }

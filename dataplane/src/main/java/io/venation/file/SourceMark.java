@@ -22,7 +22,7 @@ public record SourceMark(byte[] source, boolean overwrites) {
     private static final String ATTRIBUTE = "venation.source";
 
     /**
-     * Refuses a name that belongs to another source or has no known source. An empty directory is accepted.
+     * Refuses a name that belongs to another source or has no known source. An empty directory without a mark is accepted.
      *
      * @param place of the name, which need not exist.
      * @param path  of the name, for the message.
@@ -31,10 +31,24 @@ public record SourceMark(byte[] source, boolean overwrites) {
      */
     void require(final Path place, final Path path) throws IOException {
         final BasicFileAttributes there = OpenDirectory.attributes(place);
-        if (!overwrites && there != null && !isMarked(place) && !(there.isDirectory() && isEmpty(place))) {
+        if (!overwrites && there != null && !isMarked(place) && !(there.isDirectory() && isFree(place))) {
             throw new FileTreeException(RawPath.printable(path)
                     + " is there already and was not sent from this source: send with --as NAME to choose another name,"
                     + " or with --overwrite to replace it");
+        }
+    }
+
+    /** A directory with a mark is empty until the first file of its source arrives. */
+    private static boolean isFree(final Path directory) throws IOException {
+        return isEmpty(directory) && !hasMark(directory);
+    }
+
+    private static boolean hasMark(final Path place) {
+        final UserDefinedFileAttributeView view = view(place);
+        try {
+            return view != null && view.list().contains(ATTRIBUTE);
+        } catch (final IOException e) {
+            return false; // the file system has no such attributes
         }
     }
 

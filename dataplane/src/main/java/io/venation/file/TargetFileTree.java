@@ -34,6 +34,9 @@ public final class TargetFileTree implements AutoCloseable {
     /** Original permissions of a directory that was made writable. */
     private static final byte READ_ONLY = 3;
 
+    /** Records that one call of {@link #finish} reads. */
+    private static final int FINISH_LIMIT = 16;
+
     private static final int OWNER_ALL = 0700;
     private static final int WRITABLE = -1;
     /** A directory gets the source's permissions last. Until then, only its owner can read it. */
@@ -51,6 +54,10 @@ public final class TargetFileTree implements AutoCloseable {
     /** Permissions of the root before it was made writable, or {@link #WRITABLE}. */
     private final int rootMode;
 
+    /** Reads the record for {@link #finish}, once for the links and once for the directories. */
+    private DataInputStream replayed;
+
+    private byte replayedKind = LINK;
     private boolean isRootDeferred;
     private boolean isFinished;
     private boolean isClosed;
@@ -225,43 +232,56 @@ public final class TargetFileTree implements AutoCloseable {
     }
 
     /**
-     * Creates the links, then sets the metadata of the directories and calls fsync, children before parents.
+     * Creates the links, then sets the metadata of the directories and calls fsync, children before parents. Each call does a part of
+     * this work, so that the caller can serve others in between.
      *
+     * @return whether all is done. Otherwise call this method again, and no other one except {@link #close}.
      * @throws IOException if a system call fails.
      */
-    public void finish() throws IOException {
-        replay(LINK);
-        temporaries.removeRecord(); // a later removal would change the root's time
-        replay(DIRECTORY);
-        force(root);
-        isFinished = true;
-    }
-
-    private void replay(final byte wanted) throws IOException {
-        final DataInputStream in = temporaries.in();
-        while (true) {
-            final byte kind;
-            try {
-                kind = in.readByte();
-            } catch (final EOFException e) {
-                return;
+    public boolean finish() throws IOException {
+        for (int i = 0; i < FINISH_LIMIT && !isFinished; i++) {
+            if (replayed == null) {
+                replayed = temporaries.in();
             }
-            final Path path = RawPath.relative(readBytes(in));
-            final byte[] text = kind == LINK ? readBytes(in) : null;
-            final int mode = kind == LINK ? 0 : in.readInt();
-            final FileTime modified = kind == READ_ONLY ? null : readTime(in);
-            if (kind == wanted) {
-                try {
-                    switch (kind) {
-                        case LINK -> makeLink(path, text, modified);
-                        case DIRECTORY -> endDirectory(path, mode, modified);
-                        default -> setMode(path, mode);
-                    }
-                } catch (final IOException e) {
-                    throw failed(path, e);
-                }
+            if (replay(replayed, replayedKind)) {
+                continue;
+            }
+            replayed = null;
+            if (replayedKind == LINK) {
+                temporaries.removeRecord(); // a later removal would change the root's time
+                replayedKind = DIRECTORY;
+            } else {
+                force(root);
+                isFinished = true;
             }
         }
+        return isFinished;
+    }
+
+    /** Reads the next record, and applies it if it has a kind. Returns false at the end. */
+    private boolean replay(final DataInputStream in, final byte wanted) throws IOException {
+        final byte kind;
+        try {
+            kind = in.readByte();
+        } catch (final EOFException e) {
+            return false;
+        }
+        final Path path = RawPath.relative(readBytes(in));
+        final byte[] text = kind == LINK ? readBytes(in) : null;
+        final int mode = kind == LINK ? 0 : in.readInt();
+        final FileTime modified = kind == READ_ONLY ? null : readTime(in);
+        if (kind == wanted) {
+            try {
+                switch (kind) {
+                    case LINK -> makeLink(path, text, modified);
+                    case DIRECTORY -> endDirectory(path, mode, modified);
+                    default -> setMode(path, mode);
+                }
+            } catch (final IOException e) {
+                throw failed(path, e);
+            }
+        }
+        return true;
     }
 
     private void makeLink(final Path path, final byte[] text, final FileTime modified) throws IOException {
@@ -385,7 +405,10 @@ public final class TargetFileTree implements AutoCloseable {
         isClosed = true;
         try {
             if (!isFinished) {
-                replay(READ_ONLY);
+                final DataInputStream in = temporaries.in();
+                while (replay(in, READ_ONLY)) {
+                    // until the end
+                }
             }
             if (rootMode != WRITABLE && !(isFinished && isRootDeferred)) {
                 root.setMode(rootMode);

@@ -68,7 +68,7 @@ class StoreGetCommand extends SingleStoreCommand {
             final byte[] name = path.names().isEmpty()
                     ? new byte[0]
                     : path.names().getLast().bytes();
-            return restorer.restoreFile(object.root(), SourcePaths.fileTarget(target, name));
+            return restorer.restoreFile(object.root(), object.mode(), SourcePaths.fileTarget(target, name));
         }
     }
 

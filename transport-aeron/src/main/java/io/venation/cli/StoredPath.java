@@ -16,6 +16,7 @@ import io.venation.store.StoreView;
 import java.lang.foreign.Arena;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -50,8 +51,12 @@ record StoredPath(String text, String object, List<ByteName> names) {
         }
     }
 
-    /** Represents the object at the end of a path. */
-    record Target(RootKind kind, Digest root) {}
+    /** Represents the object at the end of a path. A file in a directory has the permission bits of its entry. */
+    record Target(RootKind kind, Digest root, OptionalInt mode) {
+        Target(final RootKind kind, final Digest root) {
+            this(kind, root, OptionalInt.empty());
+        }
+    }
 
     /** Finds OBJECT, the beginning of the path. A snapshot is a directory. */
     Target object(final StoreView store, final FrameKernels kernels, final Suite suite) {
@@ -74,7 +79,8 @@ record StoredPath(String text, String object, List<ByteName> names) {
             reader.open(target.root);
             target = switch (reader.find(name)) {
                 case null -> throw new CommandFailure(text + ": no such file or directory");
-                case final DirectoryEntry.File file -> new Target(RootKind.FILE, file.root());
+                case final DirectoryEntry.File file ->
+                    new Target(RootKind.FILE, file.root(), OptionalInt.of(file.mode()));
                 case final DirectoryEntry.Directory inner -> new Target(RootKind.DIRECTORY, inner.root());
                 case final DirectoryEntry.Tree tree -> new Target(RootKind.TREE, tree.root());
                 case DirectoryEntry.Link _ ->

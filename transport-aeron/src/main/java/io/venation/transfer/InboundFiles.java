@@ -238,14 +238,16 @@ final class InboundFiles implements InboundContent {
             return false;
         }
         committer.close();
-        target.finish();
+        if (!target.finish()) {
+            return false;
+        }
         target.close();
         return true;
     }
 
     @Override
     public boolean isBusy() {
-        return false;
+        return committer.isDone();
     }
 
     @Override

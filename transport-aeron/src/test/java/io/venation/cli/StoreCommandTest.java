@@ -132,6 +132,17 @@ class StoreCommandTest {
     }
 
     @Test
+    void shouldKeepAPrivateFilePrivate() throws IOException {
+        final Path secret = tree.resolve("sub dir/small");
+        Files.setAttribute(secret, "unix:mode", 0600);
+        final Path copy = work.resolve("secret");
+        for (final String object : List.of(put(tree) + "/sub dir/small", put(secret))) { // the second one has no mode
+            assertEquals(0, run("get", object, copy.toString()).exitCode());
+            assertEquals(Files.getPosixFilePermissions(secret), Files.getPosixFilePermissions(copy));
+        }
+    }
+
+    @Test
     void shouldWriteAFileOrARangeOfIt() throws IOException {
         final String root = put(tree);
         final byte[] large = Files.readAllBytes(tree.resolve("sub dir/large"));

@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,7 +77,7 @@ class FileTreeStoreTest {
         assertFalse(stored.isDirectory());
         assertEquals(1_000_000, stored.bytes());
         final Path copy = work.resolve("copy");
-        restorer.restoreFile(stored.root(), copy);
+        restorer.restoreFile(stored.root(), OptionalInt.empty(), copy);
         assertArrayEquals(Files.readAllBytes(file), Files.readAllBytes(copy));
         assertEquals(stored, storer.put(copy));
     }

@@ -8,6 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -107,6 +111,41 @@ final class InboxTest {
             assertRefused(two.summary(), "file is there already");
         }
         assertEquals(-1, Files.mismatch(first.resolve("file"), inbox.resolve("file")));
+    }
+
+    /** The directory of the first one is still empty when the second one begins. */
+    @Test
+    void shouldKeepTheFirstOfTwoDirectoriesThatComeAtTheSameTime() throws Exception {
+        final Path first = site("here/site", "first");
+        final Path second = site("there/site", "second");
+        try (SendAgent one = link.sender(first)) {
+            Turns.until(() -> Files.exists(inbox.resolve("site")), one, link.receiver);
+            assertRefused(link.send(second), "site is there already");
+            Turns.until(() -> one.summary() != null, one, link.receiver);
+            assertNull(one.summary().failure());
+        }
+        assertEquals("first", Files.readString(inbox.resolve("site/index.html")));
+    }
+
+    /** Each directory needs an fsync. The receiver must serve other senders in between. */
+    @Test
+    void shouldFinishTheDirectoriesInSeveralTurns() throws Exception {
+        final Path site = site("site", "many");
+        for (int i = 0; i < 100; i++) {
+            Files.setLastModifiedTime(Files.createDirectory(site.resolve("d" + i)), FileTime.fromMillis(1_000));
+        }
+        final Set<Long> counts = new HashSet<>();
+        try (SendAgent sender = link.sender(site)) {
+            Turns.until(
+                    () -> sender.summary() != null,
+                    sender,
+                    link.receiver,
+                    Turns.of(() -> counts.add(IntStream.range(0, 100)
+                            .filter(i -> inbox.resolve("site/d" + i).toFile().lastModified() == 1_000)
+                            .count())));
+            assertNull(sender.summary().failure());
+        }
+        assertTrue(counts.size() > 2 && counts.contains(100L), counts::toString);
     }
 
     /** The owner of the directory has created the file, so its source is unknown. */

@@ -14,6 +14,7 @@ import io.venation.store.StoreOptions;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
+import java.util.OptionalInt;
 
 /** Helps tests to store and restore objects. */
 final class StoreFolder {
@@ -42,7 +43,7 @@ final class StoreFolder {
         if (isDirectory) {
             restorer.restoreDirectory(root, target);
         } else {
-            restorer.restoreFile(root, target);
+            restorer.restoreFile(root, OptionalInt.empty(), target);
         }
     }
 
