@@ -44,7 +44,7 @@ public final class JournalReader implements AutoCloseable {
     private final ReceiptChain chain;
 
     /** By sequence: receipts that replace those in the files, until a {@link JournalRepair} has proven them. */
-    final Long2ObjectHashMap<byte[]> unproven = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<byte[]> unproven;
 
     private FileChannel channel;
     private long segment = NO_SEGMENT;
@@ -59,6 +59,15 @@ public final class JournalReader implements AutoCloseable {
      * @param kernels   of the calling thread.
      */
     public JournalReader(final Path directory, final JournalControl control, final FrameKernels kernels) {
+        this(directory, control, kernels, new UnprovenReceipts());
+    }
+
+    JournalReader(
+            final Path directory,
+            final JournalControl control,
+            final FrameKernels kernels,
+            final UnprovenReceipts repair) {
+        unproven = repair.receipts;
         this.directory = directory;
         this.control = control;
         header = control.header();

@@ -35,7 +35,7 @@ public final class JournalRepair implements AutoCloseable {
     public enum Result {
         /** The frame or the header of its segment was damaged, and is valid now. */
         REPAIRED,
-        /** Nothing was repaired yet. {@link JournalControl#damaged()} returns the next frame that the other site must send. */
+        /** Nothing was repaired yet. {@link #wanted} returns the next frame that the other site must send. */
         PENDING,
         /** The other site has another history, or nothing proves that its frames belong here. */
         REFUSED
@@ -46,6 +46,7 @@ public final class JournalRepair implements AutoCloseable {
     private final Path directory;
     private final JournalControl control;
     private final JournalReader reader;
+    private final UnprovenReceipts unproven;
     private final FrameVerifier verifier;
 
     /** First sequence of the segment that is being repaired. The fields below are about it. */
@@ -67,9 +68,26 @@ public final class JournalRepair implements AutoCloseable {
      * @param kernels   of the calling thread.
      */
     public JournalRepair(final Path directory, final JournalControl control, final FrameKernels kernels) {
+        this(directory, control, kernels, new UnprovenReceipts());
+    }
+
+    /**
+     * Creates a repair that works together with others.
+     *
+     * @param directory of the journal.
+     * @param control   its control file, which the caller closes after this object.
+     * @param kernels   of the calling thread.
+     * @param unproven  the same object for all repairs of this journal in this thread.
+     */
+    public JournalRepair(
+            final Path directory,
+            final JournalControl control,
+            final FrameKernels kernels,
+            final UnprovenReceipts unproven) {
+        this.unproven = unproven;
         this.directory = directory;
         this.control = control;
-        reader = new JournalReader(directory, control, kernels);
+        reader = new JournalReader(directory, control, kernels, unproven);
         verifier = new FrameVerifier(kernels, control.header().suite());
     }
 
@@ -100,7 +118,7 @@ public final class JournalRepair implements AutoCloseable {
     }
 
     /**
-     * Replaces a frame if it is damaged here, and looks for further damage in its segment. {@link JournalControl#damaged()}
+     * Replaces a frame if it is damaged here, and looks for further damage in its segment. {@link #wanted}
      * then returns the next frame that the other site must send. If the segment is complete but does not fit into the
      * receipt chain, and no changed length explains this, this method removes the frames of the other site.
      *
@@ -147,8 +165,21 @@ public final class JournalRepair implements AutoCloseable {
                     ? end
                     : JournalControl.NOT_DAMAGED;
         }
-        control.damaged(damaged);
+        request(damaged);
         return isDamaged || lacksHeader ? Result.REPAIRED : Result.PENDING;
+    }
+
+    /** Returns the frame that another site must send next, or {@link JournalControl#NOT_DAMAGED}. */
+    public long wanted() {
+        final long reported = control.damaged(); // readers report a frame again until its receipt is proven
+        return unproven.receipts.containsKey(reported) && unproven.next != JournalControl.NOT_DAMAGED
+                ? unproven.next
+                : reported;
+    }
+
+    private void request(final long sequence) {
+        unproven.next = sequence;
+        control.damaged(sequence);
     }
 
     private void begin(final long first) {
@@ -170,7 +201,7 @@ public final class JournalRepair implements AutoCloseable {
         } else if (previous >= control.first() && (gap == null || gap.first() >= segment)) {
             final long earlier = nextDamaged(previous);
             if (earlier != JournalControl.NOT_DAMAGED) {
-                control.damaged(earlier);
+                request(earlier);
                 return Result.PENDING;
             }
             head = reader.chainHead(previous, segment);
@@ -178,7 +209,7 @@ public final class JournalRepair implements AutoCloseable {
             head = after(segment) == null ? null : foreignHead;
             hasForeignHead = true;
         } else {
-            control.damaged(segment); // the other site sends the head with this frame
+            request(segment); // the other site sends the head with this frame
             return Result.PENDING;
         }
         if (head == null) {
@@ -207,7 +238,7 @@ public final class JournalRepair implements AutoCloseable {
         }
         final byte[] receipt = new byte[ReceiptLayout.LENGTH];
         OffHeap.get(address + SealedFrameLayout.RECEIPT_OFFSET, receipt, 0, receipt.length);
-        reader.unproven.put(sequence, receipt);
+        unproven.receipts.put(sequence, receipt);
     }
 
     /** Ends the repair of the segment, because all of it is proven. */
@@ -215,7 +246,7 @@ public final class JournalRepair implements AutoCloseable {
         final Path path = SegmentFiles.path(directory, segment);
         try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.WRITE)) {
             for (int i = 0; i < control.header().segmentFrames(); i++) {
-                final byte[] receipt = reader.unproven.remove(segment + i);
+                final byte[] receipt = unproven.receipts.remove(segment + i);
                 if (receipt != null) {
                     StoreFiles.write(
                             channel,
@@ -246,7 +277,7 @@ public final class JournalRepair implements AutoCloseable {
             isReplaced = true;
             if (isChained(segment)) {
                 writeReceipts();
-                control.damaged(JournalControl.NOT_DAMAGED);
+                request(JournalControl.NOT_DAMAGED);
                 return Result.REPAIRED;
             }
             equalBefore = sequence + 1; // another length is changed too
@@ -254,11 +285,11 @@ public final class JournalRepair implements AutoCloseable {
         }
         final long middle = equalBefore + (differentBefore - equalBefore) / 2;
         if (equalBefore < differentBefore && middle != sequence) {
-            control.damaged(middle);
+            request(middle);
             return isReplaced ? Result.REPAIRED : Result.PENDING;
         }
         discard();
-        control.damaged(findDamage(control.header().segmentOf(sequence)));
+        request(findDamage(control.header().segmentOf(sequence)));
         return Result.REFUSED;
     }
 
@@ -274,7 +305,7 @@ public final class JournalRepair implements AutoCloseable {
     /** Ends the repair of the segment, and forgets what the other site has sent. */
     private void discard() throws IOException {
         for (int i = 0; i < control.header().segmentFrames(); i++) {
-            reader.unproven.remove(segment + i);
+            unproven.receipts.remove(segment + i);
         }
         if (hasNewHeader) {
             final Path path = SegmentFiles.path(directory, segment);

@@ -229,4 +229,23 @@ final class JournalRepairTest {
             assertEquals(head, repair.chainHead(distant));
         }
     }
+
+    /** Each site has one of the frames. A reader reports the first one all the time, because it is not proven yet. */
+    @Test
+    void shouldRepairASegmentFromTwoSitesWhileAReaderWaits() throws Exception {
+        damage(0, SegmentFiles.offset(3) + SealedFrameLayout.RECEIPT_OFFSET);
+        damage(0, SegmentFiles.offset(5) + SealedFrameLayout.RECEIPT_OFFSET);
+        final UnprovenReceipts unproven = new UnprovenReceipts();
+        try (JournalControl control = JournalControl.open(damaged)) {
+            for (final long sequence : new long[] {3, 5}) {
+                try (JournalRepair repair = new JournalRepair(damaged, control, frames.kernels, unproven)) {
+                    control.damaged(3);
+                    assertEquals(sequence, repair.wanted());
+                    repair.replace(sequence, frames.seal(sequence, 1, 0), repair.chainHead(sequence));
+                }
+            }
+            assertEquals(JournalControl.NOT_DAMAGED, control.damaged());
+        }
+        assertRepaired();
+    }
 }

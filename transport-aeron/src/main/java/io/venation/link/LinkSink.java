@@ -3,6 +3,7 @@ package io.venation.link;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.Retention;
+import io.venation.journal.UnprovenReceipts;
 import io.venation.session.ClientSession;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
@@ -56,6 +57,8 @@ public final class LinkSink implements Agent, AutoCloseable {
             boolean deduplicates,
             Retention retention,
             Consumer<String> log) {}
+
+    final UnprovenReceipts unproven = new UnprovenReceipts();
 
     private final SessionContext context;
     private final Source source;

@@ -8,6 +8,7 @@ import io.venation.journal.JournalDirectory;
 import io.venation.journal.JournalReader;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
+import io.venation.journal.UnprovenReceipts;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.session.SessionServer;
@@ -51,6 +52,8 @@ public final class LinkSource implements Agent, AutoCloseable {
             int mtu,
             Function<Publication, LineStatus> lines,
             Consumer<String> log) {}
+
+    final UnprovenReceipts unproven = new UnprovenReceipts();
 
     private final SessionContext context;
     private final Options options;

@@ -11,6 +11,7 @@ import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalRepair;
+import io.venation.journal.UnprovenReceipts;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.session.ControlText;
@@ -54,11 +55,12 @@ final class RepairExchange implements AutoCloseable {
             final Path directory,
             final JournalControl control,
             final FrameKernels kernels,
+            final UnprovenReceipts unproven,
             final Consumer<String> log) {
         this.session = session;
         this.control = control;
         this.log = log;
-        repair = new JournalRepair(directory, control, kernels);
+        repair = new JournalRepair(directory, control, kernels, unproven);
     }
 
     /** Returns whether a message was one of this exchange. */
@@ -101,7 +103,7 @@ final class RepairExchange implements AutoCloseable {
         }
         final byte[] bytes = ControlText.bytes(length, PART_LENGTH, message::getContent);
         OffHeap.put(frame + partOffset, bytes, 0, length);
-        if (partOffset == 0 || control.damaged() != sequence) { // the frame is incomplete, or is no longer needed
+        if (partOffset == 0 || repair.wanted() != sequence) { // the frame is incomplete, or is no longer needed
             return;
         }
         message.getChainHead(chainHead, 0, chainHead.length);
@@ -113,9 +115,6 @@ final class RepairExchange implements AutoCloseable {
                 log.accept("frame " + control.damaged() + " is damaged, and the frames of " + session.peer()
                         + " do not fit into this journal");
             }
-        }
-        if (control.damaged() != sequence) { // a reader can report it again, until its receipt is proven
-            requested = JournalControl.NOT_DAMAGED;
         }
     }
 
@@ -152,7 +151,7 @@ final class RepairExchange implements AutoCloseable {
         if (wanted != JournalControl.NOT_DAMAGED) {
             return sendPart();
         }
-        final long damaged = control.damaged();
+        final long damaged = repair.wanted();
         if (damaged == requested
                 || damaged == JournalControl.NOT_DAMAGED
                 || damaged >= peerEnd

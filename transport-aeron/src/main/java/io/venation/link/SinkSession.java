@@ -212,7 +212,12 @@ final class SinkSession implements SessionHandler, FrameBlockHandler {
 
     private void openRepair() {
         repair = new RepairExchange(
-                session, sink.options().directory(), journal().control(), context.kernels(), sink::report);
+                session,
+                sink.options().directory(),
+                journal().control(),
+                context.kernels(),
+                sink.unproven,
+                sink::report);
     }
 
     private void create(final FollowReplyDecoder reply, final Digest head) throws IOException {

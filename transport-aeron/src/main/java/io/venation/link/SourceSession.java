@@ -122,7 +122,8 @@ final class SourceSession implements SessionHandler {
                 context.totals());
         sent = new JournalReader(source.directory(), control, context.kernels());
         reported = new JournalReader(source.directory(), control, context.kernels());
-        repair = new RepairExchange(session, source.directory(), control, context.kernels(), source::report);
+        repair = new RepairExchange(
+                session, source.directory(), control, context.kernels(), source.unproven, source::report);
     }
 
     @Override
