@@ -1,6 +1,7 @@
 package io.venation.store;
 
 import io.venation.receipt.Digest;
+import io.venation.receipt.ReceiptLayout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
@@ -56,9 +57,14 @@ final class FrameRemoval {
                     "roots may have been lost with a damaged journal. Pin all roots that you need, then call trustRoots()");
         }
         final ReachableSlots reach = reachableSlots(references, store);
-        final long freed = free(slot -> !reach.isReached(slot));
+        final long freed = free(slot -> !reach.isReached(slot) && (reach.missingCount() == 0 || hasOwnDigest(slot)));
         journal.compactIfDue();
         return new SweepResult(state.frameCount, freed, reach.missingCount());
+    }
+
+    /** If the digest of a slot is damaged, its frame seems to be missing. The slot must stay until a scrub has repaired the digest. */
+    private boolean hasOwnDigest(final long slot) {
+        return Digests.same(segments.digest(slot), segments.receipt(slot) + ReceiptLayout.DIGEST_OFFSET);
     }
 
     /** Finds the slots to keep. A repair moves a frame to another slot, so the search starts again after a repair. */

@@ -392,6 +392,19 @@ final class Journal implements AutoCloseable {
         files.force(path, channel);
     }
 
+    /** Returns the highest durable position in the marks after a sequence. */
+    long laterMark(final long sequence) throws IOException {
+        long mark = 0;
+        final long limit = limit();
+        for (long later = sequence + 1; later < limit; later++) {
+            final long record = read(later);
+            if (record != 0 && JournalRecord.kind(record) == JournalLayout.MARK) {
+                mark = Math.max(mark, JournalRecord.durablePosition(record));
+            }
+        }
+        return mark;
+    }
+
     @Override
     public void close() {
         if (bytes != null) {

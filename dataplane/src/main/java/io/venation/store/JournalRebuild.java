@@ -54,9 +54,11 @@ final class JournalRebuild {
      * Reads the roots from a journal that has lost records, starting with the checkpoint if there is one. Pins are
      * written twice in succession, so a pin is lost only if two neighbouring records are damaged.
      *
-     * @param known sequence before which all records were durable.
+     * @param durable sequence before which all records were durable. The marks in the journal can show a later one.
      */
-    void readRoots(final Journal damaged, final long known, final Optional<Checkpoint> checkpoint) throws IOException {
+    void readRoots(final Journal damaged, final long durable, final Optional<Checkpoint> checkpoint)
+            throws IOException {
+        final long known = Math.max(durable, damaged.laterMark(damaged.base()));
         long sequence = damaged.base();
         if (checkpoint.isPresent()
                 && checkpoint.get().journalGeneration() == damaged.header().number()) {

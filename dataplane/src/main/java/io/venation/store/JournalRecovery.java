@@ -94,20 +94,7 @@ final class JournalRecovery {
             end -= 2; // the copy of the last record is damaged, and neither is durable
         }
         journal.readTo(Long.MAX_VALUE);
-        return end < known || end < limit && end < laterMark(end) ? ~end : end;
-    }
-
-    /** Returns the highest durable position in the marks after a sequence. */
-    private long laterMark(final long sequence) throws IOException {
-        long mark = 0;
-        final long limit = journal.limit();
-        for (long later = sequence + 1; later < limit; later++) {
-            final long record = journal.read(later);
-            if (record != 0 && JournalRecord.kind(record) == JournalLayout.MARK) {
-                mark = Math.max(mark, JournalRecord.durablePosition(record));
-            }
-        }
-        return mark;
+        return end < known || end < limit && end < journal.laterMark(end) ? ~end : end;
     }
 
     private void apply(final long sequence, final long record) throws IOException {

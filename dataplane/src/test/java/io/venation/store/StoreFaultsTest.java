@@ -162,6 +162,20 @@ class StoreFaultsTest extends StoreFixture {
     }
 
     @Test
+    void shouldNotSweepANeededFrameWhoseDigestIsDamaged() throws IOException {
+        flip("segment-00000001", SegmentLayout.digestsOffset(SLOTS) + 6 * 32 + 17);
+        try (MappedFrameStore store = open()) {
+            digest(BAD_VALUE);
+            assertEquals(
+                    COUNT - 2,
+                    store.sweep((view, reached) -> reached.accept(digest)).freed());
+            assertScrub(store, 1, 1, 0);
+            digest(BAD_VALUE);
+            assertTrue(store.contains(digest));
+        }
+    }
+
+    @Test
     void shouldFindAndRepairADamagedDigest() throws IOException {
         flip("segment-00000001", SegmentLayout.digestsOffset(SLOTS) + 6 * 32 + 17);
         try (MappedFrameStore store = open()) {
@@ -270,6 +284,18 @@ class StoreFaultsTest extends StoreFixture {
             assertEquals(1, store.roots().size(), "the checkpoint knew them");
         }
         assertTrue(Files.exists(directory.resolve("damaged-journal-00000000")));
+    }
+
+    /** Only the marks in the journal show that the pin behind the damaged record was durable. */
+    @Test
+    void shouldKeepLaterPinsWithoutCheckpointAndControlFile() throws IOException {
+        Files.delete(directory.resolve("checkpoint"));
+        crash();
+        Files.delete(directory.resolve("control"));
+        flip("journal-00000000", JournalLayout.RECORDS_OFFSET + 77 * 160 + 50);
+        try (MappedFrameStore store = open()) {
+            assertEquals(1, store.roots().size());
+        }
     }
 
     @ParameterizedTest
