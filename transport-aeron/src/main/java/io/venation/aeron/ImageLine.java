@@ -39,6 +39,9 @@ final class ImageLine {
     private ImageGaps gaps;
     private ParityDecoder parity;
     private int firstTermId;
+    /** From the last status message. */
+    private long consumedPosition;
+
     private long arrivedBytes;
     private long arrivedNs;
     private long roundTripNs;
@@ -81,7 +84,9 @@ final class ImageLine {
             return; // the image has not announced its first position
         }
         final long position = position(termId, termOffset);
-        if (position - gaps.highestPosition() <= 1L << termBits) { // a hostile heartbeat can be anywhere
+        // A hostile heartbeat can be anywhere. An honest sender is at most a window and a padding ahead of the
+        // subscriber.
+        if (position - gaps.highestPosition() <= 1L << termBits && position - consumedPosition <= 2L << termBits) {
             gaps.onData(position, spanLength, nowNs, requester);
         }
     }
@@ -147,6 +152,7 @@ final class ImageLine {
             firstTermId = status.consumptionTermId();
             gaps = new ImageGaps(status.consumptionTermOffset());
         }
+        consumedPosition = position(status.consumptionTermId(), status.consumptionTermOffset());
         final long highestPosition = gaps.highestPosition();
         LineReport.write(
                 status,

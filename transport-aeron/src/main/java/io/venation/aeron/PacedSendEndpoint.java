@@ -288,6 +288,8 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
         repairedLength = 0;
         try {
             publication.resend(termId, termOffset, Math.min(length, longestLength));
+        } catch (final IndexOutOfBoundsException e) {
+            return 0; // the request begins inside a frame, whose data looks like a wrong length
         } finally {
             isRepairing = false;
         }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends hostile requests and reports to the sender of a line. Its other streams must not notice. */
 @Timeout(120)
@@ -143,11 +143,11 @@ final class HostileReceiverTest {
         stream.inject(bytes.limit(NakFlyweight.HEADER_LENGTH));
     }
 
-    /** The data inside a frame can look like the header of a very long padding frame. */
+    /** The data inside a frame can look like the header of a very long frame. With zeros in between, that frame is padding. */
     @ParameterizedTest
-    @ValueSource(ints = {Integer.MAX_VALUE, Integer.MAX_VALUE - 31})
-    void shouldSurviveRequestsThatStartInsideAFrame(final int number) throws Exception {
-        for (int offset = 0; offset < MESSAGE_LENGTH; offset += 8) {
+    @CsvSource({"0x7fffffff, 8", "0x7fffffe0, 8", "0x7fffffff, 4", "0x7fffffe0, 4"})
+    void shouldSurviveRequestsThatStartInsideAFrame(final int number, final int distance) throws Exception {
+        for (int offset = 0; offset < MESSAGE_LENGTH; offset += distance) {
             message.putInt(offset, number);
         }
         try (Stream stream = new Stream(1);

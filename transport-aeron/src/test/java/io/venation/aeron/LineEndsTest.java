@@ -172,6 +172,28 @@ final class LineEndsTest {
         }
     }
 
+    /** Each heartbeat would add a gap, and the receiver would request all of them again and again. */
+    @Test
+    void shouldNotFollowHeartbeatsThroughManyTerms() throws Exception {
+        final InetSocketAddress target = new InetSocketAddress("127.0.0.1", FreePort.find());
+        try (Subscription subscription =
+                        driver.aeron().addSubscription("aeron:udp?endpoint=127.0.0.1:" + target.getPort(), 8);
+                HostileSender sender = new HostileSender("127.0.0.1", target, 8)) {
+            sender.setup();
+            sender.receive(HeaderFlyweight.HDR_TYPE_SM);
+            Turns.until(subscription::isConnected);
+            for (int term = 1; term <= 10; term++) {
+                sender.termId = sender.initialTermId + term;
+                sender.header(0, HeaderFlyweight.HDR_TYPE_DATA, 0, 0);
+                sender.send(HEADER_LENGTH);
+            }
+            for (int i = 0; i < 10; i++) {
+                final NakFlyweight request = new NakFlyweight(sender.receive(HeaderFlyweight.HDR_TYPE_NAK));
+                assertTrue(request.termId() - sender.initialTermId < 2, request::toString);
+            }
+        }
+    }
+
     private static void sendPadding(final HostileSender sender, final int termOffset, final int length)
             throws IOException {
         sender.header(0, HeaderFlyweight.HDR_TYPE_PAD, length, termOffset);
