@@ -228,6 +228,17 @@ public final class EpochHistory {
     }
 
     /**
+     * Returns whether other members have replaced those of a state. Former members can still sign any state of their epochs, the founder even
+     * alone. So such a state must not answer a new request.
+     *
+     * @param state from anywhere.
+     */
+    public boolean isOfFormerMembers(final LedgerState state) {
+        return IntStream.range(1, epochs.size())
+                .anyMatch(i -> epochs.get(i).number() > state.membersSince() && hasChanged(i));
+    }
+
+    /**
      * Checks the receipt of a command, or the proof of an epoch.
      *
      * @param proof from anywhere. The members that have signed it must be known.

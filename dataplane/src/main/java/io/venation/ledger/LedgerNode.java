@@ -132,7 +132,6 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
 
     private void repeat() {
         host.after(REPEAT_MS, this::repeat); // first, so that a failure of a cluster does not end the repetition
-        states.record();
         states.unpinOthers(neededStates());
         states.free();
         startMembers();
@@ -142,8 +141,9 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         // Check this first. The next line sends writes again, even if another node has merged them.
         final boolean isPostponed = postponesCopy();
         provisionalWrites.repeat();
+        states.record(); // last, because both fail if the disk is full
         if (!isPostponed) {
-            follow(); // last, because it fails if the disk is full
+            follow();
         }
     }
 
@@ -685,12 +685,10 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
      * @param receipt from anywhere.
      */
     public void onReceipt(final Digest from, final CommitReceipt receipt) {
-        final Epoch latest = protocol.history().latest();
-        // The founder alone can sign any state of the first epoch. In a new epoch, the client requests new receipts.
-        final boolean isOld =
-                latest.trust() == Epoch.Trust.NOBODY && receipt.state().epoch() < latest.number();
-        if (isOld || !client.needs(receipt) || protocol.isIgnored(from)) {
-            return;
+        if (!client.needs(receipt)
+                || protocol.isIgnored(from)
+                || protocol.history().isOfFormerMembers(receipt.state())) {
+            return; // in a new epoch, the client requests new receipts
         }
         if (protocol.history().isValid(receipt)) {
             client.onReceipt(receipt, host.nanoTime());

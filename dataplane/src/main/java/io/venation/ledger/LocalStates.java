@@ -263,8 +263,8 @@ final class LocalStates {
     /** Records the last copy, so that this node knows it after a restart. Call this method once a second. */
     void record() {
         if (recording == null && copied() != null && !copied.equals(recorded)) {
-            recording = copied;
             store.pin(address(copied.state().stateRoot())); // also if a member has pinned it for some time
+            recording = copied; // only now, because the pin fails if the disk is full
             force.accept(() -> protocol.keep(recording, () -> {
                 recorded = recording;
                 recording = null;

@@ -332,12 +332,12 @@ public class ProvisionalWrites {
         final Digest root = entries.root(); // fails if the disk is full, and a later call tries again
         store.pin(address(root));
         states.update(); // otherwise the frames of a short-lived root would stay until the next start
+        states.record(); // the writes replace its values, so a restart needs both
         saving = root;
         isChanged = false;
         final List<ProvisionalWrite> added = List.copyOf(unsaved);
         final long last = writeCount;
         unsaved.clear();
-        states.record(); // the writes replace its values, so a restart needs both
         force.accept(() -> protocol.keepBranch(root, () -> {
             saved = root;
             saving = null;

@@ -100,7 +100,7 @@ final class PlantedStoreBugsTest {
                     }
                 })),
         COPIES_FRAMES_WITHOUT_SWEEP_NUMBERS(
-                3, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
+                0, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
                     @Override
                     Offer offer(final Digest frame) {
                         return new Offer(frame, 0);

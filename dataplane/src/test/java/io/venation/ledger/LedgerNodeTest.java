@@ -29,6 +29,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the founder of a ledger, whose log is in this process. */
 final class LedgerNodeTest implements Clusters {
@@ -202,8 +204,9 @@ final class LedgerNodeTest implements Clusters {
         assertEquals(0, checkCount);
     }
 
-    @Test
-    void shouldNotBelieveTheFounderIfTheMembersTrustNobody() {
+    @ParameterizedTest
+    @EnumSource
+    void shouldNotBelieveTheFormerFounder(final Epoch.Trust trust) {
         start(OrderedMap::new);
         put((byte) 1);
         final CommandResult last = receipts.getFirst().applied();
@@ -211,7 +214,7 @@ final class LedgerNodeTest implements Clusters {
         final FounderReceipts forged = new FounderReceipts(
                 founding.network(), statement -> new Certificate.Vote(founder, world.sign(founder, statement)));
         final Epoch strangers =
-                new Epoch(2, 1, Stream.generate(world::newId).limit(4).toList(), Epoch.Trust.NOBODY);
+                new Epoch(2, 1, Stream.generate(world::newId).limit(4).toList(), trust);
         node.onMessage(founder, new LedgerMessage.Proof(forged.handOver(strangers)));
         assertEquals(strangers, node.history().latest());
         put((byte) 2);

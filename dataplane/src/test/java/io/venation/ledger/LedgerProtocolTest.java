@@ -2,6 +2,7 @@ package io.venation.ledger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.venation.ledger.LedgerMessage.Head;
 import io.venation.ledger.LedgerMessage.Proof;
@@ -14,12 +15,17 @@ import io.venation.node.Signature;
 import io.venation.node.Signer;
 import io.venation.node.Statement;
 import io.venation.receipt.Digest;
+import io.venation.store.LocalStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
@@ -444,6 +450,26 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
         assertEquals(2, splits.size());
         assertEquals(RECOVERED, own.history().latest().number());
         assertEquals(2, peer.history().latest().number());
+    }
+
+    @Test
+    void shouldRecordAStateAfterAFullDisk() {
+        final AtomicBoolean isFull = new AtomicBoolean(true);
+        final LocalStore store = (LocalStore) Proxy.newProxyInstance(
+                LocalStore.class.getClassLoader(), new Class<?>[] {LocalStore.class}, (proxy, method, arguments) -> {
+                    if ("pin".equals(method.getName()) && isFull.getAndSet(false)) {
+                        throw new UncheckedIOException(new IOException("No space left on device"));
+                    }
+                    return method.invoke(member.store, arguments);
+                });
+        protocol.onStart(null);
+        member.answer(1_000, TestMember.REGISTER);
+        final Head head = head(member.machine.state(), member);
+        final LocalStates local = new LocalStates(this, store, member.store, protocol, Runnable::run, () -> {});
+        local.onReached(head);
+        assertThrows(UncheckedIOException.class, local::record);
+        local.record();
+        assertEquals(head, protocol.copy());
     }
 
     /** The founder can invent a history of any length. */

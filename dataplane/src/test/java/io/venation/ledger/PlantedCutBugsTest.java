@@ -100,7 +100,7 @@ final class PlantedCutBugsTest {
                 };
             }
         }),
-        CONFIRMS_A_WRITE_BEFORE_THE_FSYNC(7, () -> new CutScenario() {
+        CONFIRMS_A_WRITE_BEFORE_THE_FSYNC(6, () -> new CutScenario() {
             @Override
             ProvisionalWrites writes(
                     final Host host,

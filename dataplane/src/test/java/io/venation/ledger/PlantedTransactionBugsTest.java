@@ -54,7 +54,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         OVERWRITES_A_DECISION(
-                6,
+                5,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -67,7 +67,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         PUTS_A_LOCKED_KEY(
-                2,
+                0,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             private boolean isPut;
@@ -100,7 +100,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         FORGETS_A_DECISION_TOO_EARLY(
-                2,
+                28,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -108,7 +108,7 @@ final class PlantedTransactionBugsTest {
                                 return List.of();
                             }
                         })),
-        SHOWS_FORGOTTEN_AS_AN_ABORT(15, () -> new BankScenario() {
+        SHOWS_FORGOTTEN_AS_AN_ABORT(28, () -> new BankScenario() {
             @Override
             TransactionOutcome.Kind concluded(final TransactionOutcome outcome) {
                 return outcome.kind() == TransactionOutcome.Kind.UNKNOWN && outcome.receipt() != null
@@ -116,7 +116,7 @@ final class PlantedTransactionBugsTest {
                         : outcome.kind();
             }
         }),
-        SHOWS_EACH_TIMEOUT_AS_A_REFUSAL(4, () -> new BankScenario() {
+        SHOWS_EACH_TIMEOUT_AS_A_REFUSAL(8, () -> new BankScenario() {
             @Override
             TransactionOutcome.Kind concluded(final TransactionOutcome outcome) {
                 return outcome.receipt() == null ? TransactionOutcome.Kind.UNAVAILABLE : outcome.kind();

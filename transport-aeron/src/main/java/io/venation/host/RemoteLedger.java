@@ -117,11 +117,14 @@ final class RemoteLedger implements Ledger, AutoCloseable {
         final long timeoutMs = patienceMs;
         try {
             final CommitReceipt receipt = call(node -> {
+                final EpochHistory before = history;
                 final CommitReceipt sent = node.submitForReceipt(command, timeoutMs);
                 if (history.signers(sent.state()) == null) {
                     learn(node.state(true));
                 }
-                if (!history.isValid(sent) || !Arrays.equals(sent.applied().command(), command)) {
+                if (before.isOfFormerMembers(sent.state())
+                        || !history.isValid(sent)
+                        || !Arrays.equals(sent.applied().command(), command)) {
                     throw new IOException("the node has sent a wrong receipt");
                 }
                 return sent;
@@ -161,7 +164,11 @@ final class RemoteLedger implements Ledger, AutoCloseable {
 
     /** Returns the map with all commands that have an outcome. */
     CertifiedMap latest() throws IOException {
+        final EpochHistory before = history;
         final StateProof proof = call(node -> node.state(true));
+        if (before.isOfFormerMembers(proof.state())) {
+            throw new IOException("the node has sent a state of former members");
+        }
         learn(proof);
         return new CertifiedMap(proof.state(), digest -> {
             try {
