@@ -211,6 +211,20 @@ public record StoreCommand(
         return command.length > 0 && WRITER_KINDS.contains(StoreCommandKind.get(command[0]));
     }
 
+    /**
+     * Does the same, but a change of a name must have the signature of a certain user. With other keys, the user could make names that
+     * the removal of its key does not free.
+     *
+     * @param user    id of its key.
+     * @param command from anywhere.
+     * @throws IndexOutOfBoundsException if it is too short.
+     */
+    public static boolean isOfWriter(final Digest user, final byte... command) {
+        return isOfWriter(command)
+                && (StoreCommandKind.get(command[0]) != StoreCommandKind.ASSIGN
+                        || parse(new UnsafeBuffer(command)).signature.node().equals(user));
+    }
+
     /** Returns the encoded command. */
     public byte[] toBytes() {
         final byte[] text = name.getBytes(StandardCharsets.UTF_8);

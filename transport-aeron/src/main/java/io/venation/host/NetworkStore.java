@@ -176,8 +176,7 @@ final class NetworkStore implements FrameHost, StoreAccess {
     private boolean start(final NodeDirectory directory) {
         final State state;
         try {
-            final byte[] bytes = directory.state(STATE);
-            state = bytes == null ? null : (State) codec.decode(new UnsafeBuffer(bytes), 0, bytes.length);
+            state = savedState(directory);
             requireFrames(state);
             damaged = new DamagedFrames(thread, directory, owner::onProblem);
             final FrameRestore restore = new FrameRestore(this, owner, thread, damaged);
@@ -208,14 +207,32 @@ final class NetworkStore implements FrameHost, StoreAccess {
      * everything.
      */
     private void requireFrames(final State state) throws IOException {
-        if (state != null
-                && MappedFrameStore.suite(directory).isEmpty()
-                && state.map().shards().stream()
-                        .anyMatch(shard -> shard.holders().contains(self) || self.equals(shard.joining()))) {
+        if (isNeeded(state, self) && MappedFrameStore.suite(directory).isEmpty()) {
             throw new IOException(
                     "contains no store, but the network relies on the frames there. Start a new node in another"
                             + " directory with a line from `venation node invite`. The other nodes copy the frames to it");
         }
+    }
+
+    /** Fails if a node has shards, because it must not start without its store then. The others would wait for it. */
+    static void requireUnused(final NodeDirectory directory, final Digest node) throws IOException {
+        if (isNeeded(savedState(directory), node)) {
+            throw new IOException(
+                    directory.path() + " contains a node that stores frames. Start it with --store. If the"
+                            + " network no longer has a store, delete "
+                            + directory.path().resolve(STATE));
+        }
+    }
+
+    private static State savedState(final NodeDirectory directory) throws IOException {
+        final byte[] bytes = directory.state(STATE);
+        return bytes == null ? null : (State) new StoreCodec().decode(new UnsafeBuffer(bytes), 0, bytes.length);
+    }
+
+    private static boolean isNeeded(final State state, final Digest node) {
+        return state != null
+                && state.map().shards().stream()
+                        .anyMatch(shard -> shard.holders().contains(node) || node.equals(shard.joining()));
     }
 
     private void scrub() {

@@ -15,9 +15,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
@@ -75,9 +76,12 @@ final class OwnUpload {
     /** Null if there is none. */
     private volatile Entry current;
 
-    private final AtomicLong finishedCount = new AtomicLong();
+    /** Numbers of the puts without a result. They can end in any order. Its lock guards it. */
+    private final NavigableSet<Long> unfinished = new TreeSet<>();
+
     private final AtomicReference<Stored> fewest = new AtomicReference<>();
     private volatile long putCount;
+    private long finishedCount;
     private long frameCount;
 
     /**
@@ -158,10 +162,14 @@ final class OwnUpload {
         }
         if (fresh != 0) {
             frameCount += added.size();
-            putCount++;
+            final long number = putCount + 1;
+            synchronized (unfinished) {
+                unfinished.add(number);
+            }
+            putCount = number;
             final Entry upload = current;
             access.put(upload.sweep, upload.secret == null, added)
-                    .whenComplete((stored, error) -> finishPut(upload, stored, error));
+                    .whenComplete((stored, error) -> finishPut(number, upload, stored, error));
             if (offered.size() > knownLimit) {
                 offered.clear();
                 hasForgotten = true;
@@ -197,15 +205,23 @@ final class OwnUpload {
         current = new Entry(secret, sweep);
     }
 
-    private void finishPut(final Entry upload, final Stored stored, final Throwable error) {
+    private void finishPut(final long number, final Entry upload, final Stored stored, final Throwable error) {
         if (error == null) {
             fewest.accumulateAndGet(stored, (old, next) -> old == null || next.copies() < old.copies() ? next : old);
         } else {
             upload.failure.compareAndSet(null, error);
         }
-        synchronized (finishedCount) {
-            finishedCount.incrementAndGet();
-            finishedCount.notifyAll();
+        synchronized (unfinished) {
+            unfinished.remove(number);
+            finishedCount++;
+            unfinished.notifyAll();
+        }
+    }
+
+    /** Returns whether all puts up to a number have a result. */
+    private boolean isFinished(final long number) {
+        synchronized (unfinished) {
+            return unfinished.floor(number) == null;
         }
     }
 
@@ -223,15 +239,15 @@ final class OwnUpload {
     void force() {
         final Entry upload = current;
         final long target = putCount;
-        synchronized (finishedCount) {
-            while (finishedCount.get() < target) {
-                final long before = finishedCount.get();
+        synchronized (unfinished) {
+            while (!isFinished(target)) {
+                final long before = finishedCount;
                 try {
-                    finishedCount.wait(StoreAccess.SILENCE_MS);
+                    unfinished.wait(StoreAccess.SILENCE_MS);
                 } catch (final InterruptedException e) {
                     throw ParallelReads.interrupted();
                 }
-                if (finishedCount.get() == before) {
+                if (finishedCount == before) {
                     throw ParallelReads.silent();
                 }
             }
@@ -248,7 +264,7 @@ final class OwnUpload {
     long durablePosition() {
         final Entry upload = current;
         final long position = putCount;
-        return finishedCount.get() >= position && (upload == null || upload.failure.get() == null) ? position : 0;
+        return isFinished(position) && (upload == null || upload.failure.get() == null) ? position : 0;
     }
 
     /** Implements {@link DistributedCAM#copies}. */

@@ -31,8 +31,6 @@ final class PeerFrames implements FrameSource {
     private static final int DIGEST_LENGTH = ReceiptLayout.DIGEST_LENGTH;
     /** The next node gets the request if the current one is silent for this time. */
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(2);
-    /** All answers together have that time too, and this time for each valid frame. Otherwise a liar could delay each answer. */
-    private static final long FRAME_NS = TimeUnit.MILLISECONDS.toNanos(50);
     /** A silent node gets no request for this time, unless no other node answers. It may not use the ledger. */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -48,6 +46,9 @@ final class PeerFrames implements FrameSource {
     private final BlockingQueue<Answer> answers = new ArrayBlockingQueue<>(2 * REQUEST_LIMIT);
     /** By node that did not answer the last time: when. */
     private final Map<Digest, Long> silentNs = new HashMap<>();
+    /** All answers to a request have {@link #SILENCE_NS} together, and this time for each valid frame. So a liar cannot delay each one. */
+    private long frameNs = TimeUnit.MILLISECONDS.toNanos(50);
+
     /** The node that has the current request, or null. */
     private volatile Digest asked;
     /** The frames of the current request that have not arrived. */
@@ -94,6 +95,7 @@ final class PeerFrames implements FrameSource {
         for (int i = 0; i < count; i++) {
             missing.put(Digest.read(digests + (long) i * DIGEST_LENGTH), i);
         }
+        final int wantedCount = missing.size();
         final long nowNs = System.nanoTime();
         silentNs.values().removeIf(sinceNs -> nowNs - sinceNs > PAUSE_NS);
         final Set<Digest> silent = Set.copyOf(silentNs.keySet());
@@ -113,6 +115,9 @@ final class PeerFrames implements FrameSource {
                 }
                 isAnswered = true;
             }
+        }
+        if (!isAnswered && missing.size() < wantedCount) { // no node was fast enough, so the line is slow
+            frameNs = Math.min(2 * frameNs, SILENCE_NS);
         }
         asked = null;
         Reference.reachabilityFence(arena);
@@ -139,7 +144,7 @@ final class PeerFrames implements FrameSource {
                 return false;
             }
             if (waiting.remove(answer.digest) && answer.frame.length == LatticeFrame.LENGTH) {
-                deadlineNs += FRAME_NS;
+                deadlineNs += frameNs;
                 OffHeap.put(buffer, answer.frame, 0, answer.frame.length);
                 sink.onFrame(missing.remove(answer.digest), buffer);
             }

@@ -57,8 +57,10 @@ import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -85,6 +87,9 @@ final class Requests {
 
     static final String NO_STATE = "no node has provided the state of the ledger. Try again";
 
+    /** Most requests of a user without an answer. Each answer needs memory until the user reads it. */
+    static final int WAITING_LIMIT = 1_024;
+
     private static final int PART_LENGTH = 32_768;
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final Runnable NOTHING = () -> {};
@@ -95,6 +100,23 @@ final class Requests {
     private interface Task {
         void run() throws IOException;
     }
+
+    /** Work that can wait for the ledger or for the user. So it needs a thread of its own. */
+    private record Waiting(Runnable work) implements Runnable {
+        @Override
+        public void run() {
+            try {
+                work.run();
+            } catch (final CompletionException e) {
+                if (!(e.getCause() instanceof NodeThread.ClosedException)) { // otherwise the connection ends too
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** By user: its requests whose answers are not sent yet. */
+    private final Map<NodeId, Integer> waitingCounts = new ConcurrentHashMap<>();
 
     private final VenationNode node;
     private final NodeDirectory directory;
@@ -117,6 +139,30 @@ final class Requests {
      * @return what to do on the thread of the node.
      */
     Runnable decode(final TrustedNode from, final MessageOutput output, final DirectBuffer message) throws IOException {
+        final Runnable action = action(from, output, message);
+        if (!(action instanceof Waiting)) {
+            return action;
+        }
+        if (waitingCounts.merge(from.id(), 1, Integer::sum) > WAITING_LIMIT) {
+            release(from.id());
+            fail(output, "too many requests of this key wait for their answers. Try again");
+            return NOTHING;
+        }
+        return () -> Thread.startVirtualThread(() -> {
+            try {
+                action.run();
+            } finally {
+                release(from.id());
+            }
+        });
+    }
+
+    private void release(final NodeId user) {
+        waitingCounts.computeIfPresent(user, (_, count) -> count == 1 ? null : count - 1);
+    }
+
+    private Runnable action(final TrustedNode from, final MessageOutput output, final DirectBuffer message)
+            throws IOException {
         final MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(message, 0);
         if (header.templateId() == JoinDecoder.TEMPLATE_ID) {
             final byte[] secret = new byte[JoinDecoder.secretLength()];
@@ -239,18 +285,19 @@ final class Requests {
     }
 
     /** Returns whether a request for the ledger comes from a user of the network's store. */
-    private boolean isAllowed(final TrustedNode from, final DirectBuffer message, final MessageHeaderDecoder header) {
+    private boolean isAllowed(final TrustedNode from, final DirectBuffer message, final MessageHeaderDecoder header)
+            throws IOException {
         final boolean isRead = header.templateId() == GetStateDecoder.TEMPLATE_ID
                 || header.templateId() == GetFrameDecoder.TEMPLATE_ID;
-        final boolean isWrite = header.templateId() == SubmitDecoder.TEMPLATE_ID && isForStore(message, header);
+        final boolean isWrite = header.templateId() == SubmitDecoder.TEMPLATE_ID
+                && StoreCommand.isOfWriter(from.id().digest(), command(message, header));
         return isRead && directory.keys().refusal(from.id(), Permission.Kind.STORE_READ) == null
                 || (isRead || isWrite) && directory.keys().refusal(from.id(), Permission.Kind.STORE_WRITE) == null;
     }
 
-    private static boolean isForStore(final DirectBuffer message, final MessageHeaderDecoder header) {
+    private static byte[] command(final DirectBuffer message, final MessageHeaderDecoder header) throws IOException {
         final SubmitDecoder submit = new SubmitDecoder().wrapAndApplyHeader(message, 0, header);
-        final byte[] kind = new byte[1];
-        return submit.commandLength() > 0 && submit.getCommand(kind, 0, 1) == 1 && StoreCommand.isOfWriter(kind);
+        return bytes(submit.commandLength(), Ledger.COMMAND_LIMIT, submit::getCommand);
     }
 
     /** Decodes a request for the ledger. */
@@ -305,9 +352,9 @@ final class Requests {
                 return onOtherThread(() -> sendStateFrame(output, ledger.frame(frame)));
             }
             case SubmitDecoder.TEMPLATE_ID -> {
-                final SubmitDecoder submit = new SubmitDecoder().wrapAndApplyHeader(message, 0, header);
-                final byte[] command = bytes(submit.commandLength(), Ledger.COMMAND_LIMIT, submit::getCommand);
-                final boolean withReceipt = isForStore(message, header); // a confirmed root must survive the leader
+                final byte[] command = command(message, header);
+                final boolean withReceipt =
+                        StoreCommand.isOfWriter(command); // a confirmed root must survive the leader
                 return onOtherThread(() -> {
                     final long startNs = System.nanoTime();
                     answer(
@@ -430,15 +477,7 @@ final class Requests {
 
     /** The ledger has a thread of its own, for which the node must not wait. */
     private static Runnable onOtherThread(final Runnable action) {
-        return () -> Thread.startVirtualThread(() -> {
-            try {
-                action.run();
-            } catch (final CompletionException e) {
-                if (!(e.getCause() instanceof NodeThread.ClosedException)) { // otherwise the connection ends too
-                    throw e;
-                }
-            }
-        });
+        return new Waiting(action);
     }
 
     /** Does the same, and sends the message of a failure to the user. */

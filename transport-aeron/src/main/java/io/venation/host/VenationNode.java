@@ -213,8 +213,8 @@ public final class VenationNode implements AutoCloseable {
     }
 
     private void start() throws IOException {
-        if (!context.usesStore && directory.state(NetworkStore.STATE) != null) { // the others would wait for it
-            throw new IOException(directory.path() + " contains a node that stores frames. Start it with --store");
+        if (!context.usesStore) {
+            NetworkStore.requireUnused(directory, id);
         }
         directory.invitationKey(); // now, because two commands at once would make two
         previousAddress = directory.lastAddress();
@@ -548,16 +548,20 @@ public final class VenationNode implements AutoCloseable {
     /**
      * Removes another node from the network. With a store, this also frees the names of its key, which can be that of a user without a node.
      *
-     * @param onDurable runs when the overlay has the removal on disk; at once if the node is not a member.
+     * @param onDurable runs when the overlay has the removal on disk; at once for the key of a user of this node.
      * @return false if this node does not know the other one, or if there is a {@link #removalProblem}. The action then never runs.
      */
     boolean remove(final Digest node, final Runnable onDurable) {
         final boolean isMember =
                 overlay.members().stream().anyMatch(member -> member.node().equals(node));
-        if (node.equals(id) || !isMember && store == null || removalProblem(node) != null) {
+        final TrustedNode listed = directory.keys().trustedOrNone().find(NodeId.of(node));
+        final boolean isInvited = listed != null && listed.allows(Permission.Kind.MEMBER, "");
+        if (node.equals(id) || !isMember && !isInvited && store == null || removalProblem(node) != null) {
             return false;
         }
-        if (isMember) {
+        if (isMember
+                || isInvited
+                || listed == null) { // also a forgotten node: the one that has invited it would accept it
             overlay.remove(node, onDurable);
         } else {
             onDurable.run();

@@ -327,7 +327,7 @@ public final class KeyDirectory {
     }
 
     /** Returns the list for a check of open connections. It is empty if the file cannot be read. */
-    TrustedNodes trustedOrNone() {
+    public TrustedNodes trustedOrNone() {
         try {
             return trusted();
         } catch (final IOException e) {

@@ -5,13 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.venation.cam.StoreCommand;
+import io.venation.codec.node.CreateLedgerEncoder;
 import io.venation.codec.node.MessageHeaderEncoder;
 import io.venation.node.Certificate;
+import io.venation.node.Statement;
+import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
+import io.venation.security.NodeKey;
 import io.venation.security.TrustedNode;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -109,6 +115,43 @@ final class HostileRequestsTest {
                 assertTrue(!Arrays.equals(proof, changed), "input " + i);
             }
             assertLittleMemory(i, earlierBytes);
+        }
+    }
+
+    /** Returns the answers that the node sends at once. The test does not carry out the request. */
+    private String answers(final NodeId from, final byte... request) throws IOException {
+        final StringBuilder text = new StringBuilder();
+        node.decode(
+                TrustedNode.unnamed(from, List.of(), ""),
+                answer -> text.append(new String(answer, StandardCharsets.ISO_8859_1)),
+                new UnsafeBuffer(request),
+                request.length);
+        return text.toString();
+    }
+
+    /** A user that does not read its answers could fill the memory. */
+    @Test
+    void shouldLimitTheRequestsThatWait() throws IOException {
+        final byte[] members = node.id().digest().toBytes();
+        final byte[] request = Requests.encode((buffer, header) -> new CreateLedgerEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .putNodes(members, 0, members.length)
+                .putName(new byte[] {'a'}, 0, 1));
+        for (int i = 0; i < Requests.WAITING_LIMIT; i++) {
+            assertEquals("", answers(node.id(), request));
+        }
+        assertTrue(answers(node.id(), request).contains("too many requests"));
+    }
+
+    @Test
+    void shouldLetAUserSignNamesOnlyWithItsOwnKey(@TempDir final Path folder) throws IOException {
+        final NodeKey user = new KeyDirectory(folder.resolve("user"), new char[0]).key();
+        final Digest any = node.network();
+        final Statement statement = new Statement(any, 1, Statement.Kind.MEMBER, any, any);
+        for (final NodeKey signer : List.of(user, keys.key())) {
+            final byte[] command = StoreCommand.assign(any, "site", any, KeySigner.sign(signer, statement))
+                    .toBytes();
+            assertEquals(signer == user, StoreCommand.isOfWriter(user.id().digest(), command));
         }
     }
 }

@@ -31,6 +31,7 @@ import io.venation.object.ObjectReader;
 import io.venation.object.ObjectWriter;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
+import io.venation.security.NodeId;
 import io.venation.security.TrustedNode;
 import io.venation.store.MemoryFrameStore;
 import io.venation.tree.TreeBatch;
@@ -247,9 +248,9 @@ final class NetworkStoreTest {
         assertRefusedStart(frames);
 
         final NodeContext withoutStore = new NodeContext(directory(2)).listen("127.0.0.1:" + FreePort.find(PORT_COUNT));
-        assertEquals(
-                folder.resolve("2") + " contains a node that stores frames. Start it with --store",
-                assertThrows(IOException.class, () -> launch(withoutStore)).getMessage());
+        final String problem =
+                assertThrows(IOException.class, () -> launch(withoutStore)).getMessage();
+        assertTrue(problem.contains("contains a node that stores frames. Start it with --store."), problem);
     }
 
     private void assertRefusedStart(final Path frames) {
@@ -350,6 +351,19 @@ final class NetworkStoreTest {
         while (StoreLedger.capacities(new CertifiedMap(first.ledger().localState(), first.ledger()::frame))
                         .get(lost.id().digest())
                 != StoreLedger.LOST) {
+            TimeUnit.MILLISECONDS.sleep(50);
+        }
+    }
+
+    /** The overlay forgets a node after a week. The node that has invited it would accept it again. */
+    @Test
+    void shouldExcludeANodeThatTheOverlayDoesNotKnow() throws Exception {
+        final VenationNode first = launch(1, null);
+        final NodeId forgotten = directory(2).keys().key().id();
+        try (NodeClient operator = NodeClient.connect(first.address(), null, keys(first))) {
+            operator.remove(forgotten);
+        }
+        while (!first.isRemoved(forgotten.digest())) {
             TimeUnit.MILLISECONDS.sleep(50);
         }
     }

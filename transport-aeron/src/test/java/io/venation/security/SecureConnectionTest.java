@@ -252,6 +252,7 @@ class SecureConnectionTest {
         final InetSocketAddress address = new InetSocketAddress(HOST, listener.port());
         open.add(SecureClient.open(HOST, address.getPort(), null, keysA, client, this::nanoTime));
         replaced.join();
+        awaitTrue(this::isPortClosed);
         open.add(SecureListener.open(address, keysC, node -> new RecordedConnection(), this::nanoTime));
         final String reason = client.awaitEnd();
         assertTrue(reason.contains(" is site-c, not site-b."), reason);
