@@ -65,7 +65,7 @@ final class FollowRunner implements FollowListener {
             final Suite suite,
             final Optional<Digest> snapshot)
             throws IOException {
-        if (options.isMirror() && target.followsOnlyOthers(followed.storeId())) { // the source may have lost its disk
+        if (options.isMirror() && isOtherStore(followed, target)) {
             throw new CommandFailure(source + ": TARGET is a copy of another store, and would lose its roots. To follow"
                     + " this store too, run the command once without --mirror");
         }
@@ -83,6 +83,15 @@ final class FollowRunner implements FollowListener {
             report(follower.result(), true);
             return follower.result().incompleteRoots() == 0 ? VenationMain.EXIT_OK : VenationMain.EXIT_FAILURE;
         }
+    }
+
+    /** Returns whether the source seems to have replaced the store that the target has copied, for example after the loss of a disk. */
+    private static boolean isOtherStore(final FollowedStore followed, final MappedFrameStore target)
+            throws IOException {
+        return target.followsOnlyOthers(followed.storeId())
+                || target.followed(followed.storeId()).isEmpty()
+                        && !target.roots().isEmpty()
+                        && followed.roots().isEmpty();
     }
 
     private StoreFollower follower(
