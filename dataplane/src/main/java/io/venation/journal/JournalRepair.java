@@ -14,6 +14,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.agrona.CloseHelper;
+import org.agrona.collections.LongHashSet;
 
 /**
  * Replaces damaged frames of a journal with valid ones from another site, and finds valid frames for other sites. The
@@ -51,6 +52,9 @@ public final class JournalRepair implements AutoCloseable {
 
     /** First sequence of the segment that is being repaired. The fields below are about it. */
     private long segment = NO_SEGMENT;
+
+    /** The frames in the segment that have come from the site of this object. */
+    private final LongHashSet received = new LongHashSet();
 
     private boolean hasNewHeader;
     /** Whether the new header has the chain head of the other site. It must then be proven. */
@@ -95,10 +99,15 @@ public final class JournalRepair implements AutoCloseable {
      * Reads a frame and verifies it.
      *
      * @param sequence of the frame.
-     * @return the address of the sealed frame, valid until the next call; 0 if it is missing or damaged.
+     * @return the address of the sealed frame, valid until the next call; 0 if it is missing, damaged or not proven yet.
      * @throws IOException if the disk fails.
      */
     public long find(final long sequence) throws IOException {
+        return unproven.receipts.containsKey(sequence) ? 0 : read(sequence);
+    }
+
+    /** Does the same, also for a frame that is not proven yet. */
+    private long read(final long sequence) throws IOException {
         return reader.read(sequence, Math.min(sequence + 1, control.durable())) == 1
                         && verifier.verify(reader.address(), SealedFrameLayout.LENGTH, 1, sequence, true) == 1
                 ? reader.address()
@@ -147,7 +156,7 @@ public final class JournalRepair implements AutoCloseable {
                 return written;
             }
         }
-        final boolean isDamaged = find(sequence) == 0;
+        final boolean isDamaged = read(sequence) == 0;
         if (isDamaged) {
             write(sequence, address);
         }
@@ -172,7 +181,10 @@ public final class JournalRepair implements AutoCloseable {
     /** Returns the frame that another site must send next, or {@link JournalControl#NOT_DAMAGED}. */
     public long wanted() {
         final long reported = control.damaged(); // readers report a frame again until its receipt is proven
-        return unproven.receipts.containsKey(reported) && unproven.next != JournalControl.NOT_DAMAGED
+        return unproven.receipts.containsKey(reported)
+                        && unproven.next != JournalControl.NOT_DAMAGED
+                        && control.header().segmentOf(unproven.next)
+                                == control.header().segmentOf(reported)
                 ? unproven.next
                 : reported;
     }
@@ -184,6 +196,7 @@ public final class JournalRepair implements AutoCloseable {
 
     private void begin(final long first) {
         segment = first;
+        received.clear();
         hasNewHeader = false;
         hasForeignHead = false;
         equalBefore = first;
@@ -239,9 +252,10 @@ public final class JournalRepair implements AutoCloseable {
         final byte[] receipt = new byte[ReceiptLayout.LENGTH];
         OffHeap.get(address + SealedFrameLayout.RECEIPT_OFFSET, receipt, 0, receipt.length);
         unproven.receipts.put(sequence, receipt);
+        received.add(sequence);
     }
 
-    /** Ends the repair of the segment, because all of it is proven. */
+    /** Writes the receipts of the other sites to the disk, and ends the repair of the segment. */
     private void writeReceipts() throws IOException {
         final Path path = SegmentFiles.path(directory, segment);
         try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.WRITE)) {
@@ -288,9 +302,9 @@ public final class JournalRepair implements AutoCloseable {
             request(middle);
             return isReplaced ? Result.REPAIRED : Result.PENDING;
         }
-        discard();
+        final boolean hadOthers = discard();
         request(findDamage(control.header().segmentOf(sequence)));
-        return Result.REFUSED;
+        return hadOthers ? Result.PENDING : Result.REFUSED; // the wrong frame can be one of another site
     }
 
     /** The length of a payload does not change the digest of its frame. */
@@ -302,10 +316,11 @@ public final class JournalRepair implements AutoCloseable {
                         ReceiptLayout.DIGEST_LENGTH);
     }
 
-    /** Ends the repair of the segment, and forgets what the other site has sent. */
-    private void discard() throws IOException {
+    /** Ends the repair of the segment, and forgets its unproven receipts. Returns whether other sites have sent some of them. */
+    private boolean discard() throws IOException {
+        boolean hadOthers = false;
         for (int i = 0; i < control.header().segmentFrames(); i++) {
-            unproven.receipts.remove(segment + i);
+            hadOthers |= unproven.receipts.remove(segment + i) != null && !received.contains(segment + i);
         }
         if (hasNewHeader) {
             final Path path = SegmentFiles.path(directory, segment);
@@ -315,6 +330,7 @@ public final class JournalRepair implements AutoCloseable {
             }
         }
         segment = NO_SEGMENT;
+        return hadOthers;
     }
 
     /** Returns the next known chain head after the frames of a segment, or null. */

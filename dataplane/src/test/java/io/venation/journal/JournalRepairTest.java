@@ -248,4 +248,25 @@ final class JournalRepairTest {
         }
         assertRepaired();
     }
+
+    @Test
+    void shouldNotBlameASiteForTheFrameOfAnotherOne() throws Exception {
+        damage(0, SegmentFiles.offset(3) + SealedFrameLayout.RECEIPT_OFFSET);
+        damage(0, SegmentFiles.offset(5) + SealedFrameLayout.RECEIPT_OFFSET);
+        final UnprovenReceipts unproven = new UnprovenReceipts();
+        try (JournalControl control = JournalControl.open(damaged);
+                JournalControl other = JournalControl.open(intact);
+                JournalRepair source = new JournalRepair(intact, other, frames.kernels);
+                JournalRepair hostile = new JournalRepair(damaged, control, frames.kernels, unproven);
+                JournalRepair honest = new JournalRepair(damaged, control, frames.kernels, unproven)) {
+            hostile.replace(3, frames.seal(3, 1, 77), source.chainHead(3));
+            assertEquals(0, honest.find(3), "other sites must not get it");
+            for (int i = 0; i < LIMIT && honest.wanted() != JournalControl.NOT_DAMAGED; i++) {
+                final long sequence = honest.wanted();
+                final Digest head = source.chainHead(sequence);
+                assertNotEquals(JournalRepair.Result.REFUSED, honest.replace(sequence, source.find(sequence), head));
+            }
+        }
+        assertRepaired();
+    }
 }

@@ -45,7 +45,7 @@ final class RepairExchange implements AutoCloseable {
     private long wanted = JournalControl.NOT_DAMAGED;
 
     private int sentLength;
-    /** The last frame that this end has requested. It does not request it again. */
+    /** The last frame that this end has requested, until it arrives. If the other end lacks it, this end does not request it again. */
     private long requested = JournalControl.NOT_DAMAGED;
     /** First sequence of a segment that the other end cannot repair, or {@link JournalControl#NOT_DAMAGED}. */
     private long refusedSegment = JournalControl.NOT_DAMAGED;
@@ -107,6 +107,7 @@ final class RepairExchange implements AutoCloseable {
             return;
         }
         message.getChainHead(chainHead, 0, chainHead.length);
+        requested = JournalControl.NOT_DAMAGED; // the frame can be needed again
         switch (repair.replace(sequence, frame, Digest.read(chainHead, 0))) {
             case REPAIRED -> log.accept("frame " + sequence + " was damaged, repaired from " + session.peer());
             case PENDING -> {}
