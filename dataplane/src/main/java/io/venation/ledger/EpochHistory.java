@@ -228,8 +228,8 @@ public final class EpochHistory {
     }
 
     /**
-     * Returns whether other members have replaced those of a state. Former members can still sign any state of their epochs, the founder even
-     * alone. So such a state must not answer a new request.
+     * Returns whether other members have replaced those of a state. Former members can still sign any state of their epochs. The founder
+     * can do so alone. So such a state must not answer a new request.
      *
      * @param state from anywhere.
      */
@@ -259,7 +259,7 @@ public final class EpochHistory {
     }
 
     /** Returns whether a state is certified. */
-    boolean isValid(final LedgerState state, final Certificate certificate) {
+    public boolean isValid(final LedgerState state, final Certificate certificate) {
         final Epoch signers = signers(state);
         return signers != null && signers.hasSigned(network, state, certificate, signatures);
     }

@@ -34,6 +34,7 @@ final class PeerFrames implements FrameSource {
     /** A silent node gets no request for this time, unless no other node answers. It may not use the ledger. */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
 
+    private static final long SHORTEST_FRAME_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final byte[] MISSING = {};
 
     /** An answer. The frame is empty if the node does not have it. */
@@ -46,8 +47,8 @@ final class PeerFrames implements FrameSource {
     private final BlockingQueue<Answer> answers = new ArrayBlockingQueue<>(2 * REQUEST_LIMIT);
     /** By node that did not answer the last time: when. */
     private final Map<Digest, Long> silentNs = new HashMap<>();
-    /** All answers to a request have {@link #SILENCE_NS} together, and this time for each valid frame. So a liar cannot delay each one. */
-    private long frameNs = TimeUnit.MILLISECONDS.toNanos(50);
+    /** A node has {@link #SILENCE_NS} for a whole request, and each valid frame adds this time. So a liar cannot delay every answer. */
+    private long frameNs = SHORTEST_FRAME_NS;
 
     /** The node that has the current request, or null. */
     private volatile Digest asked;
@@ -118,6 +119,8 @@ final class PeerFrames implements FrameSource {
         }
         if (!isAnswered && missing.size() < wantedCount) { // no node was fast enough, so the line is slow
             frameNs = Math.min(2 * frameNs, SILENCE_NS);
+        } else {
+            frameNs = Math.max(frameNs - frameNs / 8, SHORTEST_FRAME_NS);
         }
         asked = null;
         Reference.reachabilityFence(arena);

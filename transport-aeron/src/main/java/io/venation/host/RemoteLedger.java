@@ -155,8 +155,7 @@ final class RemoteLedger implements Ledger, AutoCloseable {
         for (final EpochProof change : proof.changes()) {
             later = later.with(change);
         }
-        if (!proof.certificate().statement().network().equals(later.network())
-                || later.signers(proof.state()) == null) {
+        if (!later.isValid(proof.state(), proof.certificate())) { // the founder can invent the changes in a proof
             throw new IOException("the node has sent a state of another ledger, or of former members");
         }
         history = later;

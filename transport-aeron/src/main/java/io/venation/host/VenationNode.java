@@ -548,7 +548,7 @@ public final class VenationNode implements AutoCloseable {
     /**
      * Removes another node from the network. With a store, this also frees the names of its key, which can be that of a user without a node.
      *
-     * @param onDurable runs when the overlay has the removal on disk; at once for the key of a user of this node.
+     * @param onDurable runs when the overlay has the removal on disk.
      * @return false if this node does not know the other one, or if there is a {@link #removalProblem}. The action then never runs.
      */
     boolean remove(final Digest node, final Runnable onDurable) {
@@ -559,13 +559,8 @@ public final class VenationNode implements AutoCloseable {
         if (node.equals(id) || !isMember && !isInvited && store == null || removalProblem(node) != null) {
             return false;
         }
-        if (isMember
-                || isInvited
-                || listed == null) { // also a forgotten node: the one that has invited it would accept it
-            overlay.remove(node, onDurable);
-        } else {
-            onDurable.run();
-        }
+        // Also an unknown key: the overlay forgets a node after a week, but its inviter does not.
+        overlay.remove(node, onDurable);
         if (store != null) {
             store.lose(node);
         }
