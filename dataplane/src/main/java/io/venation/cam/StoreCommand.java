@@ -212,8 +212,8 @@ public record StoreCommand(
     }
 
     /**
-     * Does the same, but a change of a name must have the signature of a certain user. With other keys, the user could make names that
-     * the removal of its key does not free.
+     * Returns whether a user with the permission to write may submit a command. The user's own key must sign an {@code ASSIGN}. Otherwise
+     * the removal of this key would not free the name.
      *
      * @param user    id of its key.
      * @param command from anywhere.

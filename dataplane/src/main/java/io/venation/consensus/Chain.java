@@ -134,7 +134,7 @@ final class Chain {
             blocks.apply(position);
         }
         pool.remove(blocks.save(position, pool), blocks.unsaved());
-        if (isAhead) { // the skipped blocks can contain them. If not, their clients send the commands again
+        if (isAhead) { // the skipped blocks can contain the waiting frames. Clients send the undecided commands again
             pool.removeWaiting(host.nanoTime(), blocks.unsaved());
         }
         return isAhead;

@@ -46,8 +46,8 @@ public sealed interface Evidence {
     }
 
     /**
-     * Returns whether the evidence contains a vote. Only such evidence excludes a member, because a copied directory can lead to other
-     * contradictions of an honest node.
+     * Returns whether the evidence contains a vote. Only such evidence excludes a member. An honest node can sign other contradictions if
+     * a user starts a copy of its directory.
      */
     default boolean isAboutVotes() {
         return signatures().getFirst().statement().kind() == Statement.Kind.VOTE;

@@ -137,7 +137,8 @@ public class ReceiptConsensus implements Protocol {
         final Ballot last = safety.state().ballot();
         final Block voted = blocks.get(last.block());
         if (voted != null) { // otherwise it is decided, or there was no vote
-            persist(() -> send(last, voted)); // after a failure of the member alone, the vote may not be durable yet
+            // If the member has restarted within a running node, the vote may not be durable yet.
+            persist(() -> send(last, voted));
         }
         tick();
     }

@@ -82,7 +82,8 @@ public final class FileTreeRestorer {
      * Writes a file.
      *
      * @param root   of a file.
-     * @param mode   permission bits from the entry of its directory. Without them, an existing target keeps its own, and a new one gets 0644.
+     * @param mode   permission bits from the entry of its directory. Without them, an existing target keeps its own, and a new one gets
+     *               0644.
      * @param target result of {@link SourcePaths#fileTarget}.
      * @return the totals.
      * @throws FileTreeException if a write fails.

@@ -31,7 +31,10 @@ public record SourceMark(byte[] source, boolean overwrites) {
      */
     void require(final Path place, final Path path) throws IOException {
         final BasicFileAttributes there = OpenDirectory.attributes(place);
-        if (!overwrites && there != null && !isMarked(place) && !(there.isDirectory() && isFree(place))) {
+        if (!overwrites
+                && there != null
+                && !isMarked(place)
+                && !(there.isDirectory() && isEmpty(place) && !hasMark(place))) {
             throw new FileTreeException(RawPath.printable(path)
                     + " is there already and was not sent from this source: send with --as NAME to choose another name,"
                     + " or with --overwrite to replace it");
@@ -39,10 +42,6 @@ public record SourceMark(byte[] source, boolean overwrites) {
     }
 
     /** A directory with a mark is empty until the first file of its source arrives. */
-    private static boolean isFree(final Path directory) throws IOException {
-        return isEmpty(directory) && !hasMark(directory);
-    }
-
     private static boolean hasMark(final Path place) {
         final UserDefinedFileAttributeView view = view(place);
         try {

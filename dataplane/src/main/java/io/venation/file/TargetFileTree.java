@@ -258,7 +258,7 @@ public final class TargetFileTree implements AutoCloseable {
         return isFinished;
     }
 
-    /** Reads the next record, and applies it if it has a kind. Returns false at the end. */
+    /** Reads the next record, and applies it if its kind is {@code wanted}. Returns false at the end. */
     private boolean replay(final DataInputStream in, final byte wanted) throws IOException {
         final byte kind;
         try {

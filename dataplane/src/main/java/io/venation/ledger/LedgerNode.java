@@ -141,7 +141,7 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         // Check this first. The next line sends writes again, even if another node has merged them.
         final boolean isPostponed = postponesCopy();
         provisionalWrites.repeat();
-        states.record(); // last, because both fail if the disk is full
+        states.record(); // record() and follow() come last, because they fail if the disk is full
         if (!isPostponed) {
             follow();
         }
@@ -189,7 +189,7 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         } catch (final TreeDamageException e) {
             return; // the disk has lost this copy, so the member waits for the copy of a later state
         }
-        if (!resumed.machine().isClosed()) { // only the log leads to the hand-over receipt
+        if (!resumed.machine().isClosed()) { // a member must apply the last Close itself, to get the hand-over receipt
             members.put(resumed);
             clusters.save(member.epoch(), state, block);
         }

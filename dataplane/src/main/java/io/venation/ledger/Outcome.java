@@ -10,8 +10,8 @@ package io.venation.ledger;
  */
 public record Outcome(long height, int index, byte[] result, CommitReceipt receipt) {
     /**
-     * The ledger may have applied the command, or not. This happens only if the node had no connection to the ledger for a
-     * day. Read the state before you repeat the command.
+     * The ledger may have applied the command, or not. The members have removed its client, after a day without a connection or because of
+     * too many clients. All waiting commands of the client get this outcome. Read the state before you repeat the command.
      */
     public static final Outcome UNKNOWN = new Outcome(0, 0, new byte[0], null);
 }

@@ -352,7 +352,7 @@ public class ReplicatedStateMachine {
         return commit(timeMs, false);
     }
 
-    /** Returns whether this epoch begins with a proof. Only the members of the epoch before count, not those of earlier ones. */
+    /** Returns whether a proof begins this epoch. A receipt must come from the epoch directly before it. */
     boolean provesStart(final EpochProof start) {
         return epoch.equals(start.next())
                 && (start instanceof Recovery || start.state().epoch() == epoch.number() - 1)

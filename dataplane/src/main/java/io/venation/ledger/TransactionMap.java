@@ -156,7 +156,7 @@ public class TransactionMap implements StateMachine {
 
     private TransactionStatus prepare(final TransactionPlan plan, final TransactionCommand command) {
         final List<OrderedMap.Change> changes = changes(command);
-        if (changes.isEmpty()) { // the members find unfinished transactions by their locks
+        if (changes.isEmpty()) { // without a lock, no member would find and end this transaction
             return TransactionStatus.REFUSED;
         }
         final TransactionStatus status = check(changes);

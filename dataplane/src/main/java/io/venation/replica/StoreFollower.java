@@ -148,7 +148,10 @@ public final class StoreFollower implements AutoCloseable {
         return follower;
     }
 
-    /** Returns the position of a sequence, or null if the pin of a root does not follow. A snapshot can come from another store. */
+    /**
+     * Returns the position of a sequence, or null if the log has no later pin of the root. A copied snapshot has the sequence of another
+     * store.
+     */
     private static LogPosition positionBefore(final FollowedStore source, final Digest root, final long sequence)
             throws IOException {
         final LogPosition position = source.logPosition(sequence);

@@ -66,8 +66,9 @@ final class FollowRunner implements FollowListener {
             final Optional<Digest> snapshot)
             throws IOException {
         if (options.isMirror() && isOtherStore(followed, target)) {
-            throw new CommandFailure(source + ": TARGET is a copy of another store, and would lose its roots. To follow"
-                    + " this store too, run the command once without --mirror");
+            throw new CommandFailure(
+                    source
+                            + ": TARGET has never followed this store, and could lose its roots. Run the command once without --mirror");
         }
         try (StoreFollower follower = follower(followed, target, suite, snapshot)) {
             while (true) {

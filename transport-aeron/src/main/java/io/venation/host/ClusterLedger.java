@@ -663,7 +663,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         final long position = submit(command, 0, command.capacity(), withReceipt, outcome -> {
             if (outcome == Outcome.UNKNOWN) {
                 result.completeExceptionally(
-                        new IOException("the node had no connection to the ledger for a day. The command"
+                        new IOException("the ledger has removed the client of this node. The command"
                                 + " may have taken effect. Read the entry before you try again"));
             } else {
                 result.complete(outcome);

@@ -101,7 +101,8 @@ final class HolderPlan {
     }
 
     private void plan(final long nowNs) {
-        capacities.forEach((each, capacity) -> { // the node that has removed it can have stopped, or can have no store
+        // Report removed nodes to the ledger. The node that has removed them may have stopped, or may have no store.
+        capacities.forEach((each, capacity) -> {
             if (capacity != StoreLedger.LOST && owner.isRemoved(each) && reported.add(each)) {
                 node.submit(StoreCommand.lose(each), result -> {});
             }

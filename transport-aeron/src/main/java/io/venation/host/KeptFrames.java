@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 
 /** The frames that a node keeps on its disk for the network. One thread, that of the {@link NetworkStore}. */
 final class KeptFrames implements AutoCloseable {
-    /** An empty file in the store. The path says nothing, because a symbolic link or a mount can lead to the store. */
+    /** Name of an empty file that marks the store of a node. The path is not enough, because a link or a mount can lead to the store. */
     static final String MARKER = "of-network";
 
     /** Time in which a scrub verifies all frames, unless there are too many for {@link #SHORTEST_STEP_MS}. */

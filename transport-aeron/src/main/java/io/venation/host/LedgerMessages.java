@@ -32,8 +32,8 @@ final class LedgerMessages {
     private final Inbox inbox;
     /** For requests of frames, which take much time for their length. */
     private final Inbox frameInbox;
-    /** The same for the frames of commands. */
-    private final Inbox commandInbox;
+    /** The same for the requests of the consensus. */
+    private final Inbox wantInbox;
 
     private final LedgerFrames frames;
     private final EpochPlan plan;
@@ -57,7 +57,7 @@ final class LedgerMessages {
             final Supplier<LedgerNode> node) {
         inbox = new Inbox(thread, Inbox.LIMIT);
         frameInbox = new Inbox(thread, FRAME_REQUEST_LIMIT);
-        commandInbox = new Inbox(thread, FRAME_REQUEST_LIMIT);
+        wantInbox = new Inbox(thread, FRAME_REQUEST_LIMIT);
         this.frames = frames;
         this.plan = plan;
         this.consensus = consensus;
@@ -83,7 +83,7 @@ final class LedgerMessages {
             }
             if (header.schemaId() == ProposalDecoder.SCHEMA_ID) {
                 final Message decoded = consensusCodec.decode(message, 0, length);
-                final Inbox target = ConsensusCodec.requestsFrames(decoded) ? commandInbox : inbox;
+                final Inbox target = ConsensusCodec.requestsFrames(decoded) ? wantInbox : inbox;
                 target.add(from, length, () -> consensus.onMessage(from, decoded));
                 return;
             }

@@ -384,7 +384,7 @@ final class StoreServeProcessTest {
         }
         final CommandRun restarted = CommandRun.of(
                 "snapshot", "sync", other.toString(), target.toString(), "--follow", "--until-current", "--mirror");
-        assertTrue(restarted.err().contains("TARGET is a copy of another store"), restarted::toString);
+        assertTrue(restarted.err().contains("TARGET has never followed this store"), restarted::toString);
         assertEquals(1, roots(target));
     }
 
