@@ -155,7 +155,7 @@ final class FrameUploads {
         }
     }
 
-    /** Stores frames of a user, and completes the result: see {@link StoreAccess#put}. Any thread. */
+    /** Stores frames of a user, and completes the result: see {@link StoreAccess#put}. The next action of the thread can read them. */
     void put(
             final User user,
             final long sweep,
@@ -163,22 +163,18 @@ final class FrameUploads {
             final Set<Digest> frames,
             final CompletableFuture<Stored> result) {
         final Upload upload = new Upload(sweep, isMarks, frames, result);
-        final long startNs = System.nanoTime();
-        thread.run(() -> {
-            final Uploads own = uploads.getOrDefault(user, new Uploads());
-            if (own.frameCount + frames.size() > OfferedFrames.LIMIT || frameCount + frames.size() > OFFERED_LIMIT) {
-                upload.result.completeExceptionally(
-                        new IOException("too many processes store frames through this node. Try again later"));
-                return;
-            }
-            uploads.put(user, own);
-            own.frameCount += frames.size();
-            frameCount += frames.size();
-            frames.forEach(frame -> offered.computeIfAbsent(frame, key -> new Offered())
-                    .users
-                    .add(user)); // others can read them at once
-            add(user, upload, startNs);
-        });
+        final Uploads own = uploads.getOrDefault(user, new Uploads());
+        if (own.frameCount + frames.size() > OfferedFrames.LIMIT || frameCount + frames.size() > OFFERED_LIMIT) {
+            upload.result.completeExceptionally(
+                    new IOException("too many processes store frames through this node. Try again later"));
+            return;
+        }
+        uploads.put(user, own);
+        own.frameCount += frames.size();
+        frameCount += frames.size();
+        frames.forEach(frame ->
+                offered.computeIfAbsent(frame, key -> new Offered()).users.add(user)); // others can read them at once
+        add(user, upload, System.nanoTime());
     }
 
     /** Adds frames to the next put. The number of their upload can be new for this node. */

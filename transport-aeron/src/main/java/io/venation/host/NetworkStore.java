@@ -469,7 +469,7 @@ final class NetworkStore implements FrameHost, StoreAccess {
     public CompletableFuture<Stored> put(final long sweep, final boolean isMarks, final Map<Digest, byte[]> frames) {
         final CompletableFuture<Stored> result = new CompletableFuture<>();
         if (offered.add(frames, result)) {
-            uploads.put(user, sweep, isMarks, frames.keySet(), result);
+            thread.run(() -> uploads.put(user, sweep, isMarks, frames.keySet(), result));
         }
         return result;
     }

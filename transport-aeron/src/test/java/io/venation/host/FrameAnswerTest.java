@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.cam.StoreNode;
+import io.venation.codec.node.BooleanType;
+import io.venation.codec.node.PutFramesEncoder;
 import io.venation.frame.LatticeFrame;
 import io.venation.metrics.Metric;
 import io.venation.metrics.Samples;
@@ -131,21 +133,44 @@ final class FrameAnswerTest {
         assertNull(lost.getNow(right.frame()));
     }
 
-    /** A user offers a frame, and answers the request for it. Returns what the cache of the node has then. */
-    private byte[] cachedAfter(final FrameAnswer answer, final FrameMessages receiver) {
-        final MessageOutput user = new MessageOutput() {
+    /** Returns a user that answers each request. */
+    private static MessageOutput user(final FrameAnswer answer, final FrameMessages receiver) {
+        return new MessageOutput() {
             @Override
             public void send(final byte[] request) {
                 final byte[] message = messages(List.of(answer)).getFirst();
                 receiver.receive(Digest.of(), this, new UnsafeBuffer(message), message.length);
             }
         };
-        uploads.put(
+    }
+
+    /** Both requests of the user wait for the busy thread. {@code snapshot create} reads its root directly after the put. */
+    @Test
+    void shouldFindAFrameDirectlyAfterItsPut() {
+        final FrameMessages receiver = new FrameMessages(null, thread, transfers, uploads, counters);
+        final byte[] digests = right.digest().toBytes();
+        final byte[] put = Requests.encode((buffer, header) -> new PutFramesEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .sweep(1)
+                .isMarks(BooleanType.F)
+                .putDigests(digests, 0, digests.length));
+        final CompletableFuture<byte[]> read = new CompletableFuture<>();
+        thread.run(() -> {
+            receiver.receive(Digest.of(), user(right, receiver), new UnsafeBuffer(put), put.length);
+            thread.run(() -> uploads.fetch(right.digest(), read::complete));
+        });
+        assertArrayEquals(right.frame(), read.join());
+    }
+
+    /** A user offers a frame, and answers the request for it. Returns what the cache of the node has then. */
+    private byte[] cachedAfter(final FrameAnswer answer, final FrameMessages receiver) {
+        final MessageOutput user = user(answer, receiver);
+        thread.run(() -> uploads.put(
                 (frame, then) -> transfers.fetch(user, frame, then),
                 1,
                 false,
                 Set.of(answer.digest()),
-                new CompletableFuture<>());
+                new CompletableFuture<>()));
         final CompletableFuture<byte[]> cached = new CompletableFuture<>();
         thread.run(() -> uploads.fetch(answer.digest(), bytes -> cached.complete(uploads.get(answer.digest()))));
         return cached.join();

@@ -42,7 +42,7 @@ final class FrameUploadsTest {
 
     private CompletableFuture<Stored> put(final FrameUploads.User user) {
         final CompletableFuture<Stored> result = new CompletableFuture<>();
-        uploads.put(user, SWEEP, false, Set.of(FRAME), result);
+        thread.run(() -> uploads.put(user, SWEEP, false, Set.of(FRAME), result));
         return result;
     }
 
