@@ -73,14 +73,14 @@ final class FirstStart {
                 ? null
                 : NodeContext.sourceAddress(context.listenAddress());
         final TrustedNode member = TrustedNode.unnamed(invitation.node(), permissions, invitation.address());
-        if (directory.keys().trusted().find(member.id()) == null) {
-            directory.keys().changeTrusted(nodes -> nodes.with(member));
-        }
+        directory.keys().trustMembers(() -> List.of(member)); // only in memory, because the request can fail
         final String name = directory.entryName(invitation);
         final long startNs = System.nanoTime();
         while (true) {
             try (NodeClient client = new NodeClient(source, invitation.address(), name, directory.keys())) {
-                return request.run(client);
+                final T answer = request.run(client);
+                directory.keys().changeTrusted(nodes -> nodes.find(member.id()) == null ? nodes.with(member) : nodes);
+                return answer;
             } catch (final NodeClient.UnreachableException e) { // the member may be starting too
                 if (System.nanoTime() - startNs > JOIN_NS) {
                     throw e;

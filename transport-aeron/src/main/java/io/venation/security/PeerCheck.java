@@ -52,7 +52,7 @@ final class PeerCheck extends X509ExtendedTrustManager {
                 certificates[i - 1].verify(certificates[i].getPublicKey());
                 final NodeId earlier = NodeId.of(certificates[i].getPublicKey());
                 found = trusted.find(earlier);
-                if (trusted.isRefused(earlier) || found != null && found.allows(Permission.Kind.MEMBER, "")) {
+                if (trusted.isRefused(earlier) || trusted.isMember(earlier)) {
                     found = null;
                     break;
                 }

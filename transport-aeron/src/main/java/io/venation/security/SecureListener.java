@@ -43,8 +43,8 @@ public final class SecureListener implements AutoCloseable {
     /** Largest number of processes of one node that are clients at the same time. */
     public static final int CLIENT_LIMIT = 64;
 
-    /** Identifies a client process. */
-    private record ClientId(String node, long number) {}
+    /** Identifies a client process. In a network, its handler acts for one key. Elsewhere the key is null, because it can change. */
+    private record ClientId(String node, NodeId key, long number) {}
 
     /** A client process. */
     private static final class Client {
@@ -189,7 +189,10 @@ public final class SecureListener implements AutoCloseable {
 
     private void serve(final SecureConnection connection, final Handshake handshake) throws IOException {
         final Greeting greeting = connection.input().readGreeting();
-        final ClientId id = new ClientId(connection.peer(), greeting.clientId());
+        final ClientId id = new ClientId(
+                connection.peer(),
+                clientLimits == null ? null : connection.node().id(),
+                greeting.clientId());
         try {
             recordNewKey(connection);
             if (keys.trusted().find(connection.node().id()) != null) {

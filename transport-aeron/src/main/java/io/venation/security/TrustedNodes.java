@@ -16,6 +16,20 @@ public final class TrustedNodes {
         Line(final TrustedNode node) {
             this(node.toString(), node, null);
         }
+
+        /** Makes this line a comment if it repeats the id or the name of a node. Otherwise it would become valid when that node goes. */
+        Line withoutRepetitionOf(final TrustedNode gone) {
+            try {
+                final TrustedNode repeated = fault == null ? null : TrustedNode.parse(text);
+                return repeated != null
+                                && (repeated.id().equals(gone.id())
+                                        || repeated.name().equals(gone.name()))
+                        ? new Line("# " + text, null, null)
+                        : this;
+            } catch (final IllegalArgumentException e) {
+                return this; // it has another fault
+            }
+        }
     }
 
     private final List<Line> lines;
@@ -23,11 +37,15 @@ public final class TrustedNodes {
     /** Nodes that were removed. */
     private final Set<NodeId> refused;
 
+    /** Members of a network, also those that have a line with other permissions. */
+    private final Set<NodeId> members;
+
     private TrustedNodes(final List<Line> lines) {
-        this(lines, Set.of());
+        this(lines, Set.of(), Set.of());
     }
 
-    private TrustedNodes(final List<Line> lines, final Set<NodeId> refused) {
+    private TrustedNodes(final List<Line> lines, final Set<NodeId> refused, final Set<NodeId> members) {
+        this.members = members;
         this.lines = lines;
         this.refused = refused;
     }
@@ -142,8 +160,10 @@ public final class TrustedNodes {
         if (node == null) {
             throw unknown(name);
         }
-        return new TrustedNodes(
-                lines.stream().filter(line -> line.node() != node).toList());
+        return new TrustedNodes(lines.stream()
+                .filter(line -> line.node() != node)
+                .map(line -> line.withoutRepetitionOf(node))
+                .toList());
     }
 
     static IllegalArgumentException unknown(final String name) {
@@ -160,7 +180,22 @@ public final class TrustedNodes {
                 .filter(node -> !refusedIds.contains(node.id()))
                 .filter(node -> find(node.id()) == null && find(node.name()) == null)
                 .forEach(node -> changed.add(new Line("", node, null)));
-        return new TrustedNodes(changed, refusedIds);
+        return new TrustedNodes(
+                changed,
+                refusedIds,
+                nodes.stream()
+                        .filter(TrustedNodes::isMember)
+                        .map(TrustedNode::id)
+                        .collect(Collectors.toSet()));
+    }
+
+    private static boolean isMember(final TrustedNode node) {
+        return node != null && node.allows(Permission.Kind.MEMBER, "");
+    }
+
+    /** Returns whether a node is a member of a network. */
+    boolean isMember(final NodeId id) {
+        return members.contains(id) || isMember(find(id));
     }
 
     /**
@@ -176,7 +211,7 @@ public final class TrustedNodes {
     /** Replaces the line of a node. */
     TrustedNodes replace(final TrustedNode old, final TrustedNode node) {
         return new TrustedNodes(lines.stream()
-                .map(line -> old.equals(line.node()) ? new Line(node) : line)
+                .map(line -> old.equals(line.node()) ? new Line(node) : line.withoutRepetitionOf(old))
                 .toList());
     }
 }

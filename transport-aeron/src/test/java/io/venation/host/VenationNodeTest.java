@@ -136,6 +136,7 @@ class VenationNodeTest {
         final IOException refusal =
                 assertThrows(IOException.class, () -> launch(context("b").invitation(wrong)));
         assertEquals(tooOld.getMessage(), refusal.getMessage()); // an answer, not the end of a wait
+        assertNull(directory("b").keys().trusted().find(first.id()), "it would be a member of the next network");
     }
 
     /** The removed node is still a member of the overlay, and still has a valid join line. */

@@ -258,6 +258,30 @@ class SecureConnectionTest {
         assertTrue(reason.contains(" is site-c, not site-b."), reason);
     }
 
+    /** Otherwise the listener would check one key, and the handler would act for the other one. */
+    @Test
+    void shouldGiveEachKeyInANetworkItsOwnHandler() throws Exception {
+        final BlockingQueue<NodeId> handled = new LinkedBlockingQueue<>();
+        final SecureListener network = SecureListener.open(
+                new InetSocketAddress(HOST, 0),
+                keysB,
+                node -> {
+                    handled.add(node.id());
+                    return new RecordedConnection();
+                },
+                this::nanoTime,
+                node -> SecureListener.CLIENT_LIMIT);
+        open.add(network);
+        final RecordedConnection client = new RecordedConnection();
+        open.add(SecureClient.open(HOST, network.port(), "site-b", keysA, client, this::nanoTime));
+        client.awaitReady();
+        assertEquals(keysA.key().id(), handled.remove());
+        keysA.rotate();
+        skip(TimeUnit.SECONDS, 2);
+        client.awaitReady();
+        assertEquals(keysA.currentKey().id(), handled.poll());
+    }
+
     @Test
     void shouldRefuseAnotherNodeAtTheAddress() throws Exception {
         trust(keysA, "site-c", NodeKey.generate().id());

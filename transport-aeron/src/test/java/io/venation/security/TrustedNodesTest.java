@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -98,5 +99,24 @@ class TrustedNodesTest {
             strings = {"", "all", "send", "send:", "send:inbox", "read:", "read:a b", "store-read:x", "store-read,"})
     void shouldRefuseAnInvalidPermission(final String text) {
         assertThrows(IllegalArgumentException.class, () -> TrustedNode.parsePermissions(text));
+    }
+
+    /** A script can append a line twice. */
+    @Test
+    void shouldNotTrustARemovedNodeThroughARepeatedLine() {
+        final TrustedNodes nodes = TrustedNodes.parse("site-a " + idA + "\nsite-a " + idA + "\nother " + idA);
+        assertNull(TrustedNodes.parse(nodes.without("site-a").text()).find(idA));
+        final TrustedNode old = nodes.find(idA);
+        assertNull(
+                TrustedNodes.parse(nodes.replace(old, old.withId(idB)).text()).find(idA));
+    }
+
+    /** Otherwise the member could replace the key in its line, and would then have two trusted keys. */
+    @Test
+    void shouldKnowAMemberThatHasALineOfItsOwn() {
+        final TrustedNodes nodes = TrustedNodes.parse("bob " + idA + " operate");
+        assertFalse(nodes.isMember(idA));
+        assertTrue(nodes.and(List.of(TrustedNode.unnamed(idA, List.of(Permission.MEMBER), "")), Set.of())
+                .isMember(idA));
     }
 }
