@@ -5,6 +5,7 @@ import io.venation.codec.ledger.MapProofEncoder;
 import io.venation.frame.LatticeFrame;
 import io.venation.receipt.Digest;
 import io.venation.tree.TreeDamageException;
+import io.venation.tree.TreeNodeLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -26,6 +27,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 public record MapProof(StateProof state, byte[] key, byte[] value, List<byte[]> frames) {
     /** Longest encoded proof. It is enough for about 3,000 changes of the members. */
     public static final int LENGTH_LIMIT = 1 << 22;
+
+    /** A proof has two paths through trees. Each frame needs 12 KiB of memory, even if it has only a few bytes in the file. */
+    private static final int FRAME_LIMIT = 2 * (TreeNodeLayout.MAX_LEVEL + 1);
 
     private static final String MAGIC = "PM";
     private static final int VERSION = 1;
@@ -99,6 +103,7 @@ public record MapProof(StateProof state, byte[] key, byte[] value, List<byte[]> 
             require(decoder.version() == VERSION, "the proof has an unknown version");
             final Map<Digest, byte[]> frames = new HashMap<>();
             for (final MapProofDecoder.FramesDecoder entry : decoder.frames()) {
+                require(frames.size() < FRAME_LIMIT, "the proof has too many frames");
                 final byte[] frame = new byte[LatticeFrame.LENGTH];
                 require(entry.frameLength() <= frame.length, "a frame is too long");
                 entry.getFrame(frame, 0, frame.length);

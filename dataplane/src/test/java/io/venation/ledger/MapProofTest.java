@@ -18,6 +18,7 @@ import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -126,5 +127,16 @@ final class MapProofTest {
         assertEquals(10, keys.size());
         assertEquals("value 1230", keys.getFirst());
         map.scan("zero".getBytes(UTF_8), (key, value) -> assertTrue(false));
+    }
+
+    @Test
+    void shouldRefuseManyFramesBeforeItStoresThem() {
+        final List<byte[]> frames =
+                IntStream.range(1, 100).mapToObj(i -> new byte[] {(byte) i}).toList();
+        final byte[] bytes = new MapProof(state(1), key(0), null, frames).toBytes();
+        assertEquals(
+                "the proof has too many frames",
+                assertThrows(IllegalArgumentException.class, () -> MapProof.check(bytes))
+                        .getMessage());
     }
 }

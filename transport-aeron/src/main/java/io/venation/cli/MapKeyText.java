@@ -31,6 +31,12 @@ final class MapKeyText {
         return text.toString();
     }
 
+    /** Formats a key for a sentence. It gets quotes unless it is one plain word, so that it cannot look like another key. */
+    static String word(final byte[] key) {
+        final String text = printable(key);
+        return text.matches("[!-~&&[^\"\\\\]]+") ? text : '"' + text.replace("\"", "\\\"") + '"';
+    }
+
     static String hex(final byte[] key) {
         return HexFormat.of().formatHex(key);
     }

@@ -141,7 +141,7 @@ record ProofPrinter(Console console, String name, boolean json) {
                 chain.getFirst().state().certificate().statement().network().toString();
         final Certificate certificate = proven.state().certificate();
         final LedgerState state = proven.state().state();
-        final String key = RawText.decode(proven.key());
+        final String key = MapKeyText.word(proven.key());
         final String value = proven.value() == null ? null : RawText.decode(proven.value());
         if (json) {
             final Map<String, Object> object = new LinkedHashMap<>();
@@ -150,7 +150,8 @@ record ProofPrinter(Console console, String name, boolean json) {
             if (ledger != null) {
                 object.put("ledger", ledger);
             }
-            object.put("key", key);
+            object.put("key", RawText.decode(proven.key()));
+            object.put("key_hex", MapKeyText.hex(proven.key()));
             object.put("value", value);
             object.put("height", state.height());
             object.put("time_ms", state.logTimeMs());

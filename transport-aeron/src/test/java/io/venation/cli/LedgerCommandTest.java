@@ -1,5 +1,6 @@
 package io.venation.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +11,7 @@ import io.venation.host.Invitation;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeDirectory;
 import io.venation.host.VenationNode;
+import io.venation.ledger.MapProof;
 import io.venation.ledger.OrderedMap;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
@@ -98,6 +100,11 @@ final class LedgerCommandTest {
         assertEquals("blue\n", output(ledger("a", "get", "colour", "--latest", "--proof", proof + "")));
         assertTrue(output(CommandRun.of("inspect", proof + "")).contains(": colour is blue\nsigned by member "));
         final byte[] bytes = Files.readAllBytes(proof);
+        final MapProof real = MapProof.check(bytes);
+        final byte[] similar =
+                new MapProof(real.state(), "colour \uFE0F".getBytes(UTF_8), null, real.frames()).toBytes();
+        assertTrue(output(CommandRun.withInput(similar, "inspect", "-"))
+                .contains(": \"colour \\xef\\xb8\\x8f\" has no value\n"));
         bytes[bytes.length / 2] ^= 1;
         assertFails("not a valid proof", CommandRun.withInput(bytes, "inspect", "-"));
 
