@@ -64,6 +64,18 @@ public final class LedgerClient implements Ledger {
         }
     }
 
+    /**
+     * An id whose registration a recovery has lost.
+     *
+     * @param history      up to the epoch of the registration.
+     * @param skippedCount submitted commands before the first one of this id.
+     * @param triedCount   submitted commands up to the last one that was sent with this id.
+     */
+    private record LostId(long id, Digest token, EpochHistory history, long skippedCount, long triedCount) {}
+
+    /** A rival recovery can bring them back, together with their commands. With a new id, the ledger would apply these again. */
+    private final List<LostId> lostIds = new ArrayList<>();
+
     private final Digest node;
     private final LogFrame frame;
     /** The command in the frame, or null. */
@@ -119,7 +131,11 @@ public final class LedgerClient implements Ledger {
 
     /** Makes a token for this node. Members that do not trust each other check that no other node uses it. */
     private void makeToken() {
-        token = new Digest(random.nextLong(), random.nextLong(), node.word0(), node.word1());
+        useToken(new Digest(random.nextLong(), random.nextLong(), node.word0(), node.word1()));
+    }
+
+    private void useToken(final Digest next) {
+        token = next;
         registration = new LogCommand.Register(LogCommand.Register.hash(token));
     }
 
@@ -156,20 +172,46 @@ public final class LedgerClient implements Ledger {
 
     /**
      * Continues in another epoch. If a {@link Recovery} has lost the registration of this client, the ledger has lost all its commands
-     * too. Then the client registers again, and sends those without an outcome.
+     * too. Then the client registers again, and sends those without an outcome. If a rival replaces that recovery, the client
+     * returns to its old id.
      *
      * @param next up to this epoch.
      */
     void onEpoch(final EpochHistory next) {
         history = next;
-        if (client == 0
-                || clientHistory.recoveryMissingIn(next) != null
-                || next.isLost(clientHistory.latest().number(), client)) {
+        if (client != 0 && isLost(client, clientHistory)) {
+            lostIds.add(
+                    new LostId(client, token, clientHistory, finishedCount() - answered, finishedCount() + triedCount));
             client = 0;
+        }
+        if (client == 0) {
             triedCount = 0;
             makeToken(); // an answer from an earlier epoch can be late
+            lostIds.reversed().stream()
+                    .filter(each -> !isLost(each.id, each.history))
+                    .findFirst()
+                    .ifPresent(this::resume);
         }
         reconnect();
+    }
+
+    private boolean isLost(final long id, final EpochHistory registered) {
+        return registered.recoveryMissingIn(history) != null
+                || history.isLost(registered.latest().number(), id);
+    }
+
+    /** Returns how many commands have left {@link #waiting}. */
+    private long finishedCount() {
+        return submittedCount - waiting.size();
+    }
+
+    private void resume(final LostId earlier) {
+        lostIds.remove(earlier);
+        client = earlier.id;
+        useToken(earlier.token);
+        clientHistory = earlier.history;
+        answered = finishedCount() - earlier.skippedCount;
+        triedCount = (int) Math.max(0, earlier.triedCount - finishedCount());
     }
 
     /**

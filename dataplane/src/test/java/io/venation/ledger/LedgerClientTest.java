@@ -266,10 +266,14 @@ final class LedgerClientTest {
         assertArrayEquals(new byte[] {OrderedMap.DONE}, outcomes.get(1).result());
     }
 
-    /** Lets the member recover the ledger from its first state, in which this client is not registered. */
     private EpochHistory recover(final LedgerState last) {
+        return recover(last, 1);
+    }
+
+    /** Lets the member recover the ledger from a state of the first epoch. Each seed leads to another epoch. */
+    private EpochHistory recover(final LedgerState last, final long seed) {
         final EpochHistory history = member.history();
-        final Epoch next = Epoch.recovered(history, List.of(member.id), new SplittableRandom(1));
+        final Epoch next = Epoch.recovered(history, List.of(member.id), new SplittableRandom(seed));
         final Certificate certificate = new Certificate(
                 last.statement(history.network()), List.of(member.sign(last.statement(history.network()))));
         final Recovery recovery = new Recovery(
@@ -302,6 +306,33 @@ final class LedgerClientTest {
         assertEquals(2, outcomes.size());
         assertArrayEquals(new byte[] {OrderedMap.DONE}, outcomes.get(1).result());
         assertArrayEquals(new byte[] {2}, member.map.get(KEY));
+    }
+
+    /** The first recovery has lost the client. The second one replaces it, and has the client with its command. */
+    @Test
+    void shouldApplyACommandOnceAfterRivalRecoveries() {
+        member.answer(1_000, TestMember.REGISTER);
+        final LedgerState early = member.machine.state();
+        client.onEpoch(member.history());
+        put(1);
+        work();
+        nowNs += 5 * SECOND_NS;
+        submit(false, OrderedMap.putIfValue(KEY, new byte[] {2}, new byte[] {1}));
+        client.doWork(nowNs);
+        answers.clear();
+        final LedgerState late = member.machine.state();
+        client.onEpoch(recover(early, 1));
+        client.onEpoch(recover(late, 2));
+        work();
+        assertArrayEquals(new byte[] {OrderedMap.DONE}, outcomes.get(1).result());
+
+        nowNs += DAY_NS / 4; // the members then remove the client, and it needs its token to register again
+        member.answer(TimeUnit.NANOSECONDS.toMillis(2 * DAY_NS), TestMember.REGISTER);
+        put(3);
+        work();
+        put(4);
+        work();
+        assertArrayEquals(new byte[] {4}, member.map.get(KEY));
     }
 
     /** The client has results that the ledger has lost. */
