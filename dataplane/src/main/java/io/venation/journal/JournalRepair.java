@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import org.agrona.CloseHelper;
 import org.agrona.collections.LongHashSet;
 
@@ -43,12 +44,16 @@ public final class JournalRepair implements AutoCloseable {
     }
 
     private static final long NO_SEGMENT = -1;
+    /** Two sites that cannot repair a segment must not try for ever. */
+    private static final int RETRY_LIMIT = 3;
 
     private final Path directory;
     private final JournalControl control;
     private final JournalReader reader;
     private final UnprovenReceipts unproven;
     private final FrameVerifier verifier;
+
+    private int retryCount;
 
     /** First sequence of the segment that is being repaired. The fields below are about it. */
     private long segment = NO_SEGMENT;
@@ -241,7 +246,9 @@ public final class JournalRepair implements AutoCloseable {
     private void write(final long sequence, final long address) throws IOException {
         final Path path = SegmentFiles.path(directory, segment);
         final long offset = SegmentFiles.offset(sequence - segment);
-        try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.WRITE)) {
+        final byte[] own = new byte[ReceiptLayout.LENGTH];
+        try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            StoreFiles.read(channel, ByteBuffer.wrap(own), offset + SealedFrameLayout.RECEIPT_OFFSET);
             StoreFiles.write(channel, OffHeap.buffer(address, SealedFrameLayout.RECEIPT_OFFSET), offset);
             StoreFiles.write(
                     channel,
@@ -251,7 +258,11 @@ public final class JournalRepair implements AutoCloseable {
         }
         final byte[] receipt = new byte[ReceiptLayout.LENGTH];
         OffHeap.get(address + SealedFrameLayout.RECEIPT_OFFSET, receipt, 0, receipt.length);
-        unproven.receipts.put(sequence, receipt);
+        if (Arrays.equals(own, receipt)) { // it needs no proof
+            unproven.receipts.remove(sequence);
+        } else {
+            unproven.receipts.put(sequence, receipt);
+        }
         received.add(sequence);
     }
 
@@ -304,7 +315,8 @@ public final class JournalRepair implements AutoCloseable {
         }
         final boolean hadOthers = discard();
         request(findDamage(control.header().segmentOf(sequence)));
-        return hadOthers ? Result.PENDING : Result.REFUSED; // the wrong frame can be one of another site
+        // The wrong frame can be one of another site.
+        return hadOthers && ++retryCount <= RETRY_LIMIT ? Result.PENDING : Result.REFUSED;
     }
 
     /** The length of a payload does not change the digest of its frame. */

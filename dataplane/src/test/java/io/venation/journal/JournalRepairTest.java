@@ -269,4 +269,35 @@ final class JournalRepairTest {
         }
         assertRepaired();
     }
+
+    @Test
+    void shouldRefuseTwoSitesThatFailTogether() throws Exception {
+        damage(0, SegmentFiles.offset(3) + SealedFrameLayout.RECEIPT_OFFSET);
+        damage(0, SegmentFiles.offset(5) + SealedFrameLayout.RECEIPT_OFFSET);
+        final UnprovenReceipts unproven = new UnprovenReceipts();
+        try (JournalControl control = JournalControl.open(damaged);
+                JournalRepair first = new JournalRepair(damaged, control, frames.kernels, unproven);
+                JournalRepair second = new JournalRepair(damaged, control, frames.kernels, unproven)) {
+            control.damaged(3);
+            JournalRepair.Result result = JournalRepair.Result.PENDING;
+            for (int i = 0; result != JournalRepair.Result.REFUSED; i++) {
+                assertTrue(i < LIMIT, "it must end");
+                final long sequence = first.wanted();
+                final JournalRepair site = sequence == 3 && !unproven.receipts.containsKey(3L) ? first : second;
+                result = site.replace(sequence, frames.seal(sequence, 1, 77), SegmentHeader.NO_HEAD);
+            }
+        }
+    }
+
+    /** Its receipt on the disk proves it, although the segment has more damage. */
+    @Test
+    void shouldProvideARepairedPayloadAtOnce() throws Exception {
+        damage(0, SegmentFiles.offset(3) + SealedFrameLayout.FRAME_OFFSET);
+        damage(0, SegmentFiles.offset(5) + SealedFrameLayout.FRAME_OFFSET);
+        try (JournalControl control = JournalControl.open(damaged);
+                JournalRepair repair = new JournalRepair(damaged, control, frames.kernels)) {
+            repair.replace(3, frames.seal(3, 1, 0), repair.chainHead(3));
+            assertNotEquals(0, repair.find(3));
+        }
+    }
 }
