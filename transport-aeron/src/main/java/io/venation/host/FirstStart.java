@@ -73,6 +73,11 @@ final class FirstStart {
                 ? null
                 : NodeContext.sourceAddress(context.listenAddress());
         final TrustedNode member = TrustedNode.unnamed(invitation.node(), permissions, invitation.address());
+        if (directory.keys().trusted().isRefused(member.id())) {
+            throw new IOException(
+                    "the join line is from a node that was removed here. To trust it again: venation keys trust NAME "
+                            + member.id() + directory.keys().option());
+        }
         directory.keys().trustMembers(() -> List.of(member)); // only in memory, because the request can fail
         final String name = directory.entryName(invitation);
         final long startNs = System.nanoTime();

@@ -137,6 +137,11 @@ class VenationNodeTest {
                 assertThrows(IOException.class, () -> launch(context("b").invitation(wrong)));
         assertEquals(tooOld.getMessage(), refusal.getMessage()); // an answer, not the end of a wait
         assertNull(directory("b").keys().trusted().find(first.id()), "it would be a member of the next network");
+
+        directory("b").keys().remove(first.id().toString());
+        final IOException removed =
+                assertThrows(IOException.class, () -> launch(context("b").invitation(old)));
+        assertTrue(removed.getMessage().contains("was removed here"), removed.getMessage());
     }
 
     /** The removed node is still a member of the overlay, and still has a valid join line. */
