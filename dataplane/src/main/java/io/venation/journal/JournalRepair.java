@@ -30,12 +30,13 @@ import org.agrona.collections.LongHashSet;
  * </ul>
  *
  * <p>The other site can be hostile. So the receipts of its frames stay in memory until they lead to the next known chain head. Until then,
- * these frames remain damaged for all readers, unless they match the receipts on the disk.
+ * these frames remain damaged for all readers, unless they match the receipts on the disk. If the file of the next segment is missing, no
+ * chain head can be compared, and the repair accepts the frames without a proof.
  */
 public final class JournalRepair implements AutoCloseable {
     /** Result of {@link #replace}. */
     public enum Result {
-        /** The frame or the header of its segment was damaged, and is valid now. */
+        /** The frame or the header of its segment was damaged, and is replaced. The frame can still need its proof. */
         REPAIRED,
         /** Nothing was repaired yet. {@link #wanted} returns the next frame that the other site must send. */
         PENDING,
@@ -53,6 +54,7 @@ public final class JournalRepair implements AutoCloseable {
     private final UnprovenReceipts unproven;
     private final FrameVerifier verifier;
 
+    /** Failed attempts that also contained frames of other sites. */
     private int retryCount;
 
     /** First sequence of the segment that is being repaired. The fields below are about it. */
@@ -258,7 +260,7 @@ public final class JournalRepair implements AutoCloseable {
         }
         final byte[] receipt = new byte[ReceiptLayout.LENGTH];
         OffHeap.get(address + SealedFrameLayout.RECEIPT_OFFSET, receipt, 0, receipt.length);
-        if (Arrays.equals(own, receipt)) { // it needs no proof
+        if (Arrays.equals(own, receipt)) { // the receipt on the disk proves the frame
             unproven.receipts.remove(sequence);
         } else {
             unproven.receipts.put(sequence, receipt);

@@ -73,7 +73,7 @@ public final class LedgerClient implements Ledger {
      */
     private record LostId(long id, Digest token, EpochHistory history, long skippedCount, long triedCount) {}
 
-    /** A rival recovery can bring them back, together with their commands. With a new id, the ledger would apply these again. */
+    /** A rival recovery can restore these ids with their commands. The ledger would apply the commands again under a new id. */
     private final List<LostId> lostIds = new ArrayList<>();
 
     private final Digest node;
@@ -364,7 +364,7 @@ public final class LedgerClient implements Ledger {
         triedCount = Math.max(0, triedCount - count);
     }
 
-    /** The members may have applied any command that was sent. The later ones must not overtake it, so they end too. */
+    /** The members may have applied any command that was sent. Later commands must not overtake it, so all end as unknown. */
     private void expire() {
         final List<Submitted> ended = triedCount == 0 ? List.of() : List.copyOf(waiting);
         remove(ended.size());

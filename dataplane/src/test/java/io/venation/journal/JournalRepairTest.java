@@ -33,6 +33,7 @@ final class JournalRepairTest {
     private Path folder;
 
     private final NumberedFrames frames = new NumberedFrames();
+    private final UnprovenReceipts unproven = new UnprovenReceipts();
     private Path damaged;
     private Path intact;
 
@@ -91,6 +92,12 @@ final class JournalRepairTest {
             }
         }
         return count;
+    }
+
+    private void damageReceipts(final long... sequences) throws IOException {
+        for (final long sequence : sequences) {
+            damage(0, SegmentFiles.offset(sequence) + SealedFrameLayout.RECEIPT_OFFSET);
+        }
     }
 
     private int repair(final long found) throws IOException {
@@ -201,7 +208,7 @@ final class JournalRepairTest {
         assertRepaired();
     }
 
-    /** Nothing could prove them. */
+    /** The receipt chain cannot prove frames that the journal has never received. */
     @Test
     void shouldRefuseFramesForAGap() throws Exception {
         final long missing = (SEGMENT_COUNT + 1L) * NumberedFrames.SEGMENT_FRAMES;
@@ -233,9 +240,7 @@ final class JournalRepairTest {
     /** Each site has one of the frames. A reader reports the first one all the time, because it is not proven yet. */
     @Test
     void shouldRepairASegmentFromTwoSitesWhileAReaderWaits() throws Exception {
-        damage(0, SegmentFiles.offset(3) + SealedFrameLayout.RECEIPT_OFFSET);
-        damage(0, SegmentFiles.offset(5) + SealedFrameLayout.RECEIPT_OFFSET);
-        final UnprovenReceipts unproven = new UnprovenReceipts();
+        damageReceipts(3, 5);
         try (JournalControl control = JournalControl.open(damaged)) {
             for (final long sequence : new long[] {3, 5}) {
                 try (JournalRepair repair = new JournalRepair(damaged, control, frames.kernels, unproven)) {
@@ -251,9 +256,7 @@ final class JournalRepairTest {
 
     @Test
     void shouldNotBlameASiteForTheFrameOfAnotherOne() throws Exception {
-        damage(0, SegmentFiles.offset(3) + SealedFrameLayout.RECEIPT_OFFSET);
-        damage(0, SegmentFiles.offset(5) + SealedFrameLayout.RECEIPT_OFFSET);
-        final UnprovenReceipts unproven = new UnprovenReceipts();
+        damageReceipts(3, 5);
         try (JournalControl control = JournalControl.open(damaged);
                 JournalControl other = JournalControl.open(intact);
                 JournalRepair source = new JournalRepair(intact, other, frames.kernels);
@@ -272,9 +275,7 @@ final class JournalRepairTest {
 
     @Test
     void shouldRefuseTwoSitesThatFailTogether() throws Exception {
-        damage(0, SegmentFiles.offset(3) + SealedFrameLayout.RECEIPT_OFFSET);
-        damage(0, SegmentFiles.offset(5) + SealedFrameLayout.RECEIPT_OFFSET);
-        final UnprovenReceipts unproven = new UnprovenReceipts();
+        damageReceipts(3, 5);
         try (JournalControl control = JournalControl.open(damaged);
                 JournalRepair first = new JournalRepair(damaged, control, frames.kernels, unproven);
                 JournalRepair second = new JournalRepair(damaged, control, frames.kernels, unproven)) {

@@ -220,8 +220,7 @@ final class LedgerClientTest {
         assertEquals(LedgerClient.COMMAND_COUNT_LIMIT, outcomes.size());
     }
 
-    @Test
-    void shouldNotGuessTheOutcomeAfterADayWithoutConnection() {
+    private void loseTheSecondCommandForADay() {
         put(1);
         work();
         isLossy = true;
@@ -229,6 +228,11 @@ final class LedgerClientTest {
         work();
         isLossy = false;
         nowNs += DAY_NS + SECOND_NS;
+    }
+
+    @Test
+    void shouldNotGuessTheOutcomeAfterADayWithoutConnection() {
+        loseTheSecondCommandForADay();
         work();
         assertSame(Outcome.UNKNOWN, outcomes.get(1));
         put(3);
@@ -237,16 +241,10 @@ final class LedgerClientTest {
         assertArrayEquals(new byte[] {3}, member.map.get(KEY));
     }
 
-    /** A provisional write would count as merged, because a later one of its writer is. */
+    /** Otherwise the ledger could merge a later provisional write first. The earlier one would then count as merged. */
     @Test
     void shouldNotLetACommandOvertakeOneWithoutAnOutcome() {
-        put(1);
-        work();
-        isLossy = true;
-        put(2);
-        work();
-        isLossy = false;
-        nowNs += DAY_NS + SECOND_NS;
+        loseTheSecondCommandForADay();
         client.doWork(nowNs);
         put(3);
         client.onAnswer(answers.removeFirst(), nowNs);
