@@ -205,6 +205,18 @@ public final class EpochHistory {
         return other.latest().number() < last.number();
     }
 
+    /**
+     * Returns whether another history continues the epochs before a recovery in this one, and rejects the recovery. A history that former
+     * members have invented does not continue them.
+     */
+    boolean hasMissedChange(final EpochHistory other, final Recovery recovery) {
+        int index = epochs.indexOf(recovery.next()) - 1;
+        while (index > 0 && !hasChanged(index)) {
+            index--;
+        }
+        return other.epochs.contains(epochs.get(index)) && !isBefore(other, recovery) && !other.isNext(recovery);
+    }
+
     /** Returns whether the ledger has lost a height of an epoch in a {@link Recovery}. */
     boolean isLost(final long epoch, final long height) {
         return recoveries.stream().anyMatch(recovery -> {

@@ -30,6 +30,9 @@ import java.util.function.Supplier;
  * {@linkplain Recovery recoveries}, it is final for all nodes that know this state. So if a node receives a signed state that does not
  * fit its own history, it reads the history of the sender. If its own recovery has no signed state, it continues with the other
  * history. Otherwise it reports that the ledger is split.
+ *
+ * <p>If neither recovery has a signed state, {@link EpochHistory#with} chooses one. But a node that has missed a change of members cannot
+ * check the other recovery. So it reads the history of the sender too, and continues with it if that history rejects its own recovery.
  */
 public final class LedgerProtocol implements Protocol {
     private static final long REPEAT_MS = 1_000;
@@ -396,16 +399,21 @@ public final class LedgerProtocol implements Protocol {
             host.send(from, new WantProof(history.latest().number()));
         } else if (!isTooLate(proof) && history.isNext(proof)) {
             ignore(from);
-        } else if (isRival(from)) {
+        } else if (isRival(from) && host.nanoTime() - rivalNs < RIVAL_NS) {
             onRivalProof(from, proof);
         } else {
             if (isTooLate(proof)) {
                 host.send(from, latest); // so that the other node reads this history
             }
-            if (proof.next() != null && proof.next().number() > history.latest().number()) {
+            if (proof.next() != null && proof.next().number() > history.latest().number() || isOpenRival(proof)) {
                 readRival(from);
             }
         }
+    }
+
+    /** Returns whether a proof is an unknown recovery, and no state has been signed after it or after a rival. */
+    private boolean isOpenRival(final EpochProof proof) {
+        return proof instanceof Recovery && !isTooLate(proof) && !history.isValid(proof);
     }
 
     private boolean isRival(final Digest node) {
@@ -434,6 +442,11 @@ public final class LedgerProtocol implements Protocol {
             rival = longer;
             rivalNs = host.nanoTime();
             host.send(from, new WantProof(rival.latest().number()));
+            final Recovery own = history.recoveryMissingIn(rival);
+            if (own != null && !isTooLate(own) && isOpenRival(proof) && history.hasMissedChange(rival, own)) {
+                replaceHistory(rival);
+                rival = null;
+            }
         } else if (rival.isNext(proof)) {
             ignore(from);
         }

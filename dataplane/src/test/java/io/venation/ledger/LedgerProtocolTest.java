@@ -342,11 +342,7 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
 
     /** Creates the protocol of another node, which knows some epochs, and a state that the last member of these has signed. */
     private LedgerProtocol peer(final Head signed, final EpochProof... proofs) {
-        final LedgerProtocol peer = new LedgerProtocol(this, member.history(), List::of, this);
-        peer.onStart(null);
-        for (final EpochProof proof : proofs) {
-            peer.add(proof);
-        }
+        final LedgerProtocol peer = node(proofs);
         peer.onMessage(other.id, signed);
         assertEquals(signed.state(), peer.state());
         return peer;
@@ -355,15 +351,19 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
     /** Lets a node receive the latest state of another one twice, with answers to all its requests. */
     private void announce(final LedgerProtocol from, final LedgerProtocol to) {
         for (int i = 0; i < 2; i++) {
-            sent.clear();
-            to.onMessage(other.id, from.latest());
-            while (!sent.isEmpty()) {
-                final Message message = sent.removeFirst();
-                if (message instanceof WantProof) {
-                    from.onMessage(member.id, message);
-                } else if (message instanceof Proof) {
-                    to.onMessage(other.id, message);
-                }
+            deliver(from.latest(), from, to);
+        }
+    }
+
+    private void deliver(final Message first, final LedgerProtocol from, final LedgerProtocol to) {
+        sent.clear();
+        to.onMessage(other.id, first);
+        while (!sent.isEmpty()) {
+            final Message message = sent.removeFirst();
+            if (message instanceof WantProof) {
+                from.onMessage(member.id, message);
+            } else if (message instanceof Proof) {
+                to.onMessage(other.id, message);
             }
         }
     }
@@ -402,6 +402,56 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
             assertEquals(peer.history().epochs(), restarted.history().epochs());
         }
         assertEquals(List.of(), splits);
+    }
+
+    /** Creates the protocol of a node that knows some epochs, and no state after them. */
+    private LedgerProtocol node(final EpochProof... proofs) {
+        final LedgerProtocol node = new LedgerProtocol(this, member.history(), List::of, this);
+        node.onStart(null);
+        List.of(proofs).forEach(node::add);
+        return node;
+    }
+
+    /** Lets two nodes receive the last proof of each other, with answers to all their requests. */
+    private void exchangeProofs(final LedgerProtocol one, final LedgerProtocol another) {
+        final Proof first = new Proof(one.history().proofs().getLast());
+        final Proof second = new Proof(another.history().proofs().getLast());
+        deliver(first, one, another);
+        deliver(second, another, one);
+    }
+
+    /** The node has missed the hand-over to the member that has signed the other recovery. Found by `sim ledger`. */
+    @Test
+    void shouldAgreeOnARecoveryAfterAMissedChangeOfMembers() {
+        final CommitReceipt handOver = handOver();
+        for (final long number : new long[] {RECOVERED, RECOVERED + 9}) {
+            final LedgerProtocol peer = node(handOver, recovery(other, RECOVERED + 5));
+            final LedgerProtocol own = node(recovery(member, number));
+            exchangeProofs(own, peer);
+            assertEquals(Math.max(number, RECOVERED + 5), own.history().latest().number());
+            assertEquals(own.history().latest(), peer.history().latest());
+        }
+    }
+
+    @Test
+    void shouldGiveUpTheRecoveryOfAReplacedMember() {
+        final CommitReceipt handOver =
+                new FounderReceipts(network, member::sign).handOver(new Epoch(2, 1, List.of(other.id)));
+        final LedgerProtocol peer = node(handOver, recovery(other, RECOVERED));
+        final LedgerProtocol own = node(recovery(member, RECOVERED + 5));
+        exchangeProofs(own, peer);
+        assertEquals(RECOVERED, peer.history().latest().number());
+        assertEquals(peer.history().epochs(), own.history().epochs());
+    }
+
+    @Test
+    void shouldKeepARecoveryIfTheFounderInventsAHistory() {
+        final TestMember accomplice = new TestMember(3, member.store);
+        final CommitReceipt invented =
+                new FounderReceipts(network, member::sign).handOver(new Epoch(2, 1, List.of(accomplice.id)));
+        final LedgerProtocol own = node(handOver(), recovery(other, RECOVERED));
+        exchangeProofs(own, node(invented, recovery(accomplice, RECOVERED + 5)));
+        assertEquals(RECOVERED, own.history().latest().number());
     }
 
     /** The node that has recovered the ledger is no member of the first epoch, which is the only one that the other node knows. */
