@@ -4,7 +4,9 @@ import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.JournalGap;
 import io.venation.journal.SegmentHeader;
+import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
+import io.venation.security.NodeId;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -17,9 +19,12 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -57,6 +62,14 @@ public final class InspectCommand implements VenationCommand {
     @Option(names = "--json", description = "Print one JSON object per record, each on a line.")
     private boolean json;
 
+    @Option(
+            names = "--members",
+            paramLabel = "NODE",
+            split = ",",
+            description =
+                    "Accept only a proof of a ledger with exactly these members. Then former members cannot forge it.")
+    private List<String> members = List.of();
+
     private Console console;
     private long recordCount;
     private long badCount;
@@ -83,17 +96,23 @@ public final class InspectCommand implements VenationCommand {
     }
 
     private void inspect(final ReadableByteChannel channel) throws IOException {
+        final Set<Digest> expected = expectedMembers();
         final RecordInspector inspector = new RecordInspector(KernelName.select("auto"));
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment memory = arena.allocate(SealedFrameLayout.LENGTH, 64);
             final ByteBuffer buffer = memory.asByteBuffer();
             int present = fill(channel, buffer, FIRST_BYTES);
+            if (!expected.isEmpty()
+                    && (present < FIRST_BYTES || !ProofPrinter.isProofOfValue(buffer.get(0), buffer.get(1)))) {
+                throw new CommandFailure(
+                        name() + ": not a proof from `venation ledger get`, so --members cannot check it");
+            }
             if (present == FIRST_BYTES && ProofPrinter.isProof(buffer.get(0), buffer.get(1))) {
                 final ByteBuffer proof = ByteBuffer.allocate(ProofPrinter.LENGTH_LIMIT)
                         .put(buffer.get(0))
                         .put(buffer.get(1));
                 final int length = fill(channel, proof, proof.capacity());
-                new ProofPrinter(console, name(), json).print(Arrays.copyOf(proof.array(), length));
+                new ProofPrinter(console, name(), json, expected).print(Arrays.copyOf(proof.array(), length));
                 return;
             }
             long offset = 0;
@@ -117,6 +136,17 @@ public final class InspectCommand implements VenationCommand {
         }
         if (!json) {
             console.line(recordCount + " records, " + badCount + " bad, chain head " + inspector.chainHead());
+        }
+    }
+
+    private Set<Digest> expectedMembers() {
+        try {
+            if (members.isEmpty() && spec.commandLine().getParseResult().hasMatchedOption("--members")) {
+                throw new IllegalArgumentException("give at least one node id");
+            }
+            return members.stream().map(id -> NodeId.parse(id).digest()).collect(Collectors.toSet());
+        } catch (final IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), "--members: " + e.getMessage(), e);
         }
     }
 

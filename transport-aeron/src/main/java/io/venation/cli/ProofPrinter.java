@@ -11,25 +11,35 @@ import io.venation.ledger.Recovery;
 import io.venation.ledger.StateProof;
 import io.venation.link.FrameProof;
 import io.venation.node.Certificate;
+import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Checks proofs of nodes, and prints what they prove. */
-record ProofPrinter(Console console, String name, boolean json) {
+/**
+ * Checks proofs of nodes, and prints what they prove.
+ *
+ * @param members that the ledger must have in a proof of a value; empty if any members count.
+ */
+record ProofPrinter(Console console, String name, boolean json, Set<Digest> members) {
     /** No other proof is longer. */
     static final int LENGTH_LIMIT = MapProof.LENGTH_LIMIT;
 
     static boolean isProof(final byte... firstBytes) {
         return FrameProof.isProof(firstBytes)
                 || DeliveryProof.isProof(firstBytes)
-                || MapProof.isProof(firstBytes)
-                || NamedProof.isProof(firstBytes)
+                || isProofOfValue(firstBytes)
                 || Evidence.isEvidence(firstBytes);
+    }
+
+    static boolean isProofOfValue(final byte... firstBytes) {
+        return MapProof.isProof(firstBytes) || NamedProof.isProof(firstBytes);
     }
 
     void print(final byte... proof) {
@@ -137,6 +147,7 @@ record ProofPrinter(Console console, String name, boolean json) {
      */
     private void print(final String ledger, final List<MapProof> chain) {
         final MapProof proven = chain.getLast();
+        requireMembers(proven.state());
         final String network =
                 chain.getFirst().state().certificate().statement().network().toString();
         final Certificate certificate = proven.state().certificate();
@@ -188,6 +199,19 @@ record ProofPrinter(Console console, String name, boolean json) {
             recoveries(chain.getFirst().state()).forEach(recovery -> console.line("main ledger " + describe(recovery)));
         }
         recoveries(proven.state()).forEach(recovery -> console.line(describe(recovery)));
+    }
+
+    /** Former members can invent a history, but not the signatures of the present ones. */
+    private void requireMembers(final StateProof proof) {
+        if (members.isEmpty()) {
+            return;
+        }
+        final List<Digest> actual = proof.check().signers(proof.state()).members();
+        if (!members.equals(Set.copyOf(actual))) {
+            throw new CommandFailure(name + ": the ledger has other members in this proof: "
+                    + actual.stream().map(node -> NodeId.of(node).toString()).collect(Collectors.joining(","))
+                    + ". If it never had these members, the proof is forged");
+        }
     }
 
     /** Returns the recoveries of the ledger before a state. */

@@ -101,6 +101,19 @@ final class LedgerCommandTest {
         assertTrue(output(CommandRun.of("inspect", proof + "")).contains(": colour is blue\nsigned by member "));
         final byte[] bytes = Files.readAllBytes(proof);
         final MapProof real = MapProof.check(bytes);
+        final String founder =
+                NodeId.of(real.state().first().members().getFirst()).toString();
+        final String stranger = NodeId.of(new byte[32]).toString();
+        output(CommandRun.of("inspect", proof + "", "--members", founder));
+        assertFails(
+                "other members in this proof: " + founder,
+                CommandRun.of("inspect", proof + "", "--members", founder + "," + stranger));
+        assertFails(
+                "--members cannot check it", CommandRun.withInput(new byte[0], "inspect", "-", "--members", founder));
+        for (final String noIds : List.of("", ",", "site-a")) {
+            assertEquals(
+                    2, CommandRun.of("inspect", proof + "", "--members", noIds).exitCode());
+        }
         final byte[] similar =
                 new MapProof(real.state(), "colour \uFE0F".getBytes(UTF_8), null, real.frames()).toBytes();
         assertTrue(output(CommandRun.withInput(similar, "inspect", "-"))
