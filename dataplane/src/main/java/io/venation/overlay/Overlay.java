@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Knows all nodes of a network and their states, and broadcasts messages to them. Nodes send news to their neighbours at
@@ -49,6 +50,8 @@ public final class Overlay implements Protocol {
     private static final long GONE_NS = TimeUnit.DAYS.toNanos(7);
 
     private static final long PERSIST_MS = 10_000;
+    /** Longest time until the node writes a new peer or a removal. After a restart, it refuses unknown nodes, and must refuse removed ones. */
+    private static final long PERSIST_SOON_MS = 500;
     /** Shortest time between two comparisons. News is often on its way, and makes them unnecessary. */
     private static final long COMPARE_NS = TimeUnit.MILLISECONDS.toNanos(500);
     /** Most members in an answer to a comparison. The next one brings others. */
@@ -93,6 +96,7 @@ public final class Overlay implements Protocol {
 
     private long comparedNs;
     private long persistedHash;
+    private boolean persistsSoon;
 
     /**
      * Creates the protocol of one node.
@@ -144,6 +148,23 @@ public final class Overlay implements Protocol {
      */
     public static Message stateOf(final List<Member> known) {
         return new State(0, known);
+    }
+
+    /**
+     * Lets a node that is not running contact a member at its next start.
+     *
+     * @param state  durable state of the node.
+     * @param member as {@link Member#at} describes it. It replaces an older description, but not a removal.
+     * @return for {@link #onStart}.
+     */
+    public static Message stateWith(final Message state, final Member member) {
+        final State old = (State) state;
+        final List<Member> known = new ArrayList<>(old.members());
+        known.removeIf(other -> other.node().equals(member.node()) && !other.isRemoved());
+        if (known.stream().noneMatch(other -> other.node().equals(member.node()))) {
+            known.addFirst(member);
+        }
+        return new State(old.incarnation(), known.stream().limit(State.LIMIT).toList());
     }
 
     /** Returns all known nodes, in the order of their sites. The result is the same object until one of them changes. */
@@ -256,19 +277,31 @@ public final class Overlay implements Protocol {
     }
 
     /**
-     * Returns the nodes that this one knows after a restart. If there are too many, it prefers removed ones, then live ones,
-     * and chooses among the others at random.
+     * Returns the nodes that this one knows after a restart. These are all removed ones, and its peers. If it has too many peers, it
+     * prefers live ones, and chooses at random.
      */
     private List<Member> remembered() {
         final List<Member> known = new ArrayList<>(members.all());
-        known.removeIf(member -> !peers.contains(member.node()) && !member.isRemoved());
-        if (known.size() > State.LIMIT) {
+        known.removeIf(member -> !peers.contains(member.node()) || member.isRemoved());
+        if (known.size() > State.PEER_LIMIT) {
             Collections.shuffle(known, host.random());
-            known.sort(Comparator.comparing(Member::isRemoved)
-                    .thenComparing(Member::isLive)
-                    .reversed());
+            known.sort(Comparator.comparing(Member::isLive).reversed());
         }
-        return known.subList(0, Math.min(known.size(), State.LIMIT));
+        return Stream.concat(
+                        known.stream().limit(State.PEER_LIMIT),
+                        members.all().stream().filter(Member::isRemoved))
+                .limit(State.LIMIT)
+                .toList();
+    }
+
+    private void persistSoon() {
+        if (!persistsSoon) {
+            persistsSoon = true;
+            host.after(PERSIST_SOON_MS, () -> {
+                persistsSoon = false;
+                host.persist(new State(incarnation, remembered()), () -> {});
+            });
+        }
     }
 
     private void persistMembers() {
@@ -333,6 +366,9 @@ public final class Overlay implements Protocol {
     @Override
     public void onMessage(final Digest from, final Message message) {
         final OverlayMessage received = (OverlayMessage) message;
+        if (!peers.contains(from) && peers.count() < State.PEER_LIMIT) {
+            persistSoon();
+        }
         if (!peers.use(from, received.weight(), host.nanoTime())) {
             return;
         }
@@ -434,10 +470,11 @@ public final class Overlay implements Protocol {
         });
     }
 
-    /** Learns from another node. That node may lie, so a live member is only suspected if it is said to be gone. */
+    /** Learns from another node. That node may lie, so a live member, or one that has returned, is only suspected if it is said to be gone. */
     private void hear(final Member member) {
         final Member known = members.find(member.node());
-        final boolean isLive = known != null && known.state() != Member.State.GONE;
+        final boolean isLive =
+                known != null && (known.state() != Member.State.GONE || member.incarnation() > known.incarnation());
         final Member heard =
                 isLive && member.state() == Member.State.GONE ? member.with(Member.State.SUSPECTED) : member;
         if (heard.replaces(known) && (known != null || hasRoom())) {
@@ -477,6 +514,9 @@ public final class Overlay implements Protocol {
     }
 
     private void learn(final Member member) {
+        if (member.isRemoved() || members.find(member.node()) == null && peers.contains(member.node())) {
+            persistSoon();
+        }
         put(member);
         if (news.isEmpty()) {
             host.after(NEWS_MS, this::sendNews);

@@ -108,8 +108,10 @@ sealed interface OverlayMessage extends Message {
 
     /** The durable state: the last used incarnation, and the nodes to connect to. */
     record State(long incarnation, List<Member> members) implements OverlayMessage {
-        /** Most members that a node makes durable. */
-        static final int LIMIT = 1_000;
+        /** Most members that a node makes durable, without the removed ones. */
+        static final int PEER_LIMIT = 1_000;
+        /** Most members with the removed ones. */
+        static final int LIMIT = PEER_LIMIT + Limits.DEFAULT.memberCount();
 
         public State {
             members = List.copyOf(members);

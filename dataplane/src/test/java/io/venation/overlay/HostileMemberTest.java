@@ -231,6 +231,38 @@ final class HostileMemberTest {
         }
     }
 
+    /** The hostile node is the first to hear that the victim has returned. */
+    @Test
+    void shouldNotKeepAReturnedNodeGoneBecauseAnotherOneSaysSo() {
+        world.crash(victim);
+        world.run(20_000);
+        final long next = incarnation(victim) + 1;
+        final Signature signature = world.sign(victim, Member.statement(NETWORK, victim, "host:2", "zone", next));
+        overlay(honest)
+                .onMessage(
+                        hostile,
+                        new News(List.of(new Member(victim, "host:2", "zone", next, signature, Member.State.GONE))));
+        world.run(100);
+        assertEquals(next, incarnation(victim));
+        assertTrue(overlay(honest).members().stream().allMatch(Member::isLive));
+    }
+
+    /** Its durable state has only the node that has invited it. It would refuse the others if that node is off. */
+    @Test
+    void shouldRememberNewPeersSoonAfterItHasJoined() {
+        final Digest id = world.newId();
+        world.add(
+                id,
+                Overlay.stateOf(List.of(Member.at(honest, "host:1"))),
+                host -> new Overlay(
+                        host, NETWORK, "host:new", "zone", (origin, message, payload) -> {}, new OverlayParts(LIMITS)));
+        world.run(4_000);
+        world.nodes().forEach(world::crash);
+        world.start(id);
+        world.run(1);
+        assertTrue(memberCount(id) >= COUNT, () -> memberCount(id) + " members");
+    }
+
     @Test
     void shouldSignAddressAndZoneSeparately() {
         assertNotEquals(

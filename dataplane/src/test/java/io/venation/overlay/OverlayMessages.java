@@ -46,7 +46,7 @@ final class OverlayMessages {
                 new Delivered(digest(), list(Delivered.LIMIT, this::vote)),
                 new Recent(list(Recent.LIMIT, this::digest)),
                 new Want(digest()),
-                new State(random.nextLong(), list(State.LIMIT, this::member)));
+                new State(random.nextLong(), list(State.PEER_LIMIT, this::member)));
     }
 
     private <T> List<T> list(final int limit, final Supplier<T> entry) {

@@ -90,6 +90,30 @@ final class RemovalTest {
         assertEquals(new HashSet<>(nodes.subList(1, COUNT)), receivers);
     }
 
+    /** Otherwise the removed node could reach this one first after the restart, and remove the others. */
+    @Test
+    void shouldRememberARemovalAfterASecond() {
+        overlay(1).remove(nodes.get(0), () -> {});
+        world.run(1_000);
+        nodes.forEach(world::crash);
+        world.start(nodes.get(2));
+        world.run(1);
+        assertEquals(1, overlay(2).members().stream().filter(Member::isRemoved).count());
+    }
+
+    @Test
+    void shouldRememberItsPeersBesideManyRemovedNodes() {
+        for (int i = 0; i < OverlayMessage.State.PEER_LIMIT; i++) {
+            overlay(1).remove(world.newId(), () -> {});
+        }
+        world.run(20_000);
+        nodes.forEach(world::crash);
+        world.start(nodes.get(1));
+        world.run(1);
+        assertEquals(
+                OverlayMessage.State.PEER_LIMIT + COUNT, overlay(1).members().size());
+    }
+
     @Test
     void shouldIgnoreARemovalThatTheListenerRefuses() {
         kept = nodes.get(0);

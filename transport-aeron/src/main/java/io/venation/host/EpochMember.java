@@ -3,6 +3,7 @@ package io.venation.host;
 import io.aeron.Aeron;
 import io.aeron.AeronCounters;
 import io.aeron.archive.client.AeronArchive;
+import io.aeron.archive.client.ArchiveException;
 import io.aeron.cluster.ConsensusModule;
 import io.aeron.cluster.ElectionState;
 import io.aeron.cluster.RecordingLog;
@@ -11,6 +12,7 @@ import io.aeron.cluster.client.ClusterEvent;
 import io.aeron.cluster.client.ClusterException;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
+import io.aeron.exceptions.AeronException;
 import io.venation.host.ClusterStreams.Stream;
 import io.venation.ledger.Epoch;
 import io.venation.security.NodeId;
@@ -255,7 +257,7 @@ final class EpochMember implements AutoCloseable {
         }
     }
 
-    /** Deletes the log in a {@link #directory}. Its member is closed. */
+    /** Deletes the log in a {@link #directory}. Its member is closed. If the archive is busy, the directory stays. */
     static void deleteLog(final ClusterSite site, final File directory) {
         site.startArchive();
         try (RecordingLog recordings = new RecordingLog(directory, false);
@@ -266,11 +268,24 @@ final class EpochMember implements AutoCloseable {
             recordings.entries().stream()
                     .mapToLong(entry -> entry.recordingId)
                     .distinct()
-                    .forEach(archive::purgeRecording);
+                    .forEach(id -> purge(archive, id));
         } catch (final RuntimeException e) {
-            site.errors().onError(e); // the recordings stay on the disk
+            site.errors().onError(e);
+            if (e instanceof AeronException && !(e instanceof ClusterException)) {
+                return; // the archive is busy, and the next call needs the ids of the recordings
+            }
         }
         IoUtil.delete(directory, true);
+    }
+
+    private static void purge(final AeronArchive archive, final long recordingId) {
+        try {
+            archive.purgeRecording(recordingId);
+        } catch (final ArchiveException e) {
+            if (e.errorCode() != ArchiveException.UNKNOWN_RECORDING) { // otherwise an earlier call has deleted it
+                throw e;
+            }
+        }
     }
 
     @Override

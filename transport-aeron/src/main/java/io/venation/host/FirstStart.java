@@ -1,11 +1,12 @@
 package io.venation.host;
 
+import io.venation.node.Message;
 import io.venation.overlay.Member;
 import io.venation.overlay.Overlay;
-import io.venation.overlay.OverlayCodec;
 import io.venation.receipt.Digest;
 import io.venation.security.Permission;
 import io.venation.security.TrustedNode;
+import io.venation.security.TrustedNodes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
@@ -31,8 +32,7 @@ final class FirstStart {
         final Founding known = directory.founding();
         if (known != null) {
             if (context.invitation != null && !directory.hasJoinedWith(context.invitation)) {
-                throw new IOException(directory.path() + " contains a node that already belongs to a network. Start it"
-                        + " without --join, or choose another directory for a new node");
+                joinAgain(context, known);
             }
             return known;
         }
@@ -46,18 +46,70 @@ final class FirstStart {
                 ask(context, List.of(), NodeClient::work);
                 directory.entry(context.invitation);
             }
+            if (directory.lastAddress() != null) { // a node of another network has run here
+                knowOnly(directory, List.of());
+            }
         } else {
             founding = ask(context, List.of(Permission.MEMBER), client -> client.join(context));
-            final Digest member = context.invitation.node().digest();
-            directory.state(
-                    VenationNode.OVERLAY,
-                    ProtocolHost.encode(
-                            new OverlayCodec(),
-                            Overlay.stateOf(List.of(Member.at(member, context.invitation.address())))));
+            knowOnly(directory, List.of(inviter(context)));
         }
         directory.joinedWith(context.invitation);
         directory.founding(founding); // last, so that a failed attempt can be repeated
         return founding;
+    }
+
+    /** Lets a node return to its network with a new line, for example after the others have forgotten it. */
+    private static void joinAgain(final NodeContext context, final Founding known) throws IOException {
+        final NodeDirectory directory = context.directory;
+        final IOException refusal =
+                new IOException(directory.path() + " contains a node that already belongs to a network. Start it"
+                        + " without --join, or choose another directory for a new node");
+        if (context.invitation.isForGuests()
+                || context.invitation.node().equals(directory.keys().key().id())) {
+            throw refusal;
+        }
+        ask(context, List.of(Permission.MEMBER), client -> {
+            if (!client.join(context).equals(known)) {
+                throw refusal;
+            }
+            return known;
+        });
+        final Message state = directory.overlayState();
+        directory.overlayState(
+                state == null
+                        ? Overlay.stateOf(List.of(inviter(context)))
+                        : Overlay.stateWith(state, inviter(context)));
+        directory.joinedWith(context.invitation);
+    }
+
+    private static Member inviter(final NodeContext context) {
+        return Member.at(context.invitation.node().digest(), context.invitation.address());
+    }
+
+    /** Replaces the known members. Those of an earlier network must not become members of this one. */
+    private static void knowOnly(final NodeDirectory directory, final List<Member> members) throws IOException {
+        final List<Digest> ids = members.stream().map(Member::node).toList();
+        directory.keys().changeTrusted(nodes -> {
+            TrustedNodes changed = nodes;
+            for (final TrustedNode node : nodes.nodes()) {
+                if (node.permissions().contains(Permission.MEMBER)
+                        && !ids.contains(node.id().digest())) {
+                    changed = withoutMember(changed, node);
+                }
+            }
+            return changed;
+        });
+        directory.overlayState(Overlay.stateOf(members));
+    }
+
+    /** Keeps the name and the other permissions that a user has given to a node. */
+    private static TrustedNodes withoutMember(final TrustedNodes nodes, final TrustedNode node) {
+        final List<Permission> others = node.permissions().stream()
+                .filter(permission -> !permission.equals(Permission.MEMBER))
+                .toList();
+        return others.isEmpty() && node.name().equals(node.id().name())
+                ? nodes.without(node.name())
+                : nodes.with(new TrustedNode(node.name(), node.id(), others, node.address()));
     }
 
     /** A request to the node that has made the join line. */

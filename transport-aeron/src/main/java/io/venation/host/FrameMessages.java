@@ -22,6 +22,7 @@ import io.venation.receipt.ReceiptLayout;
 import io.venation.security.MessageOutput;
 import io.venation.security.Permission;
 import io.venation.session.ControlText;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import java.util.ArrayList;
@@ -38,6 +39,9 @@ import org.agrona.DirectBuffer;
 
 /** Decodes the messages of nodes and users about the store of the network, and answers them. Thread-safe. A test plants a bug in a subclass. */
 class FrameMessages {
+    /** Most answers to puts that wait for one connection. An honest user has at most half as many puts. */
+    static final int UNSENT_LIMIT = 2 * OfferedFrames.LIMIT;
+
     /** Most frames that are on their way to one user. */
     private static final int ANSWER_LIMIT = 1_024;
     /** Most frames that nodes verify for one user. A {@link NetworkCheck} sends 1,024 digests to up to 7 nodes, of which some may not answer. */
@@ -87,6 +91,9 @@ class FrameMessages {
             }
         }
     }
+
+    /** By connection: the number of answers to puts that are not sent yet. */
+    private final Map<MessageOutput, Integer> unsentCounts = new ConcurrentHashMap<>();
 
     private final NetworkStore store;
     private final NodeThread thread;
@@ -345,15 +352,26 @@ class FrameMessages {
         return digests(request.digestsLength(), FrameTransfers.REQUEST_LIMIT, request::getDigests);
     }
 
-    private static void send(final MessageOutput output, final long id, final Stored stored, final Throwable error) {
+    /** Fails if a user does not read the answers to its puts. They would fill the memory. */
+    void requireReader(final MessageOutput output) throws IOException {
+        if (unsentCounts.getOrDefault(output, 0) >= UNSENT_LIMIT) {
+            throw new IOException("the user does not read the answers to its puts");
+        }
+    }
+
+    private void send(final MessageOutput output, final long id, final Stored stored, final Throwable error) {
         final byte[] problem = error == null ? new byte[0] : error.getMessage().getBytes(UTF_8);
-        Thread.startVirtualThread(() -> Requests.send(
-                output,
-                (to, header) -> new FramesPutEncoder()
-                        .wrapAndApplyHeader(to, 0, header)
-                        .id(id)
-                        .copies((short) (stored == null ? 0 : stored.copies()))
-                        .holders((short) (stored == null ? 0 : stored.holders()))
-                        .putProblem(problem, 0, problem.length)));
+        unsentCounts.merge(output, 1, Integer::sum);
+        Thread.startVirtualThread(() -> {
+            Requests.send(
+                    output,
+                    (to, header) -> new FramesPutEncoder()
+                            .wrapAndApplyHeader(to, 0, header)
+                            .id(id)
+                            .copies((short) (stored == null ? 0 : stored.copies()))
+                            .holders((short) (stored == null ? 0 : stored.holders()))
+                            .putProblem(problem, 0, problem.length));
+            unsentCounts.computeIfPresent(output, (_, count) -> count == 1 ? null : count - 1);
+        });
     }
 }

@@ -2,6 +2,8 @@ package io.venation.host;
 
 import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerDefinition;
+import io.venation.node.Message;
+import io.venation.overlay.OverlayCodec;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.security.KeyDirectory;
@@ -24,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Contains everything of a node that must survive a restart. Only its owner can read the secrets.
@@ -365,6 +368,22 @@ public final class NodeDirectory {
     /** Records that this node is a member of an epoch, before it becomes one. */
     void joinedEpoch(final Epoch epoch) throws IOException {
         replace(JOINED_EPOCH + suffix, epoch.toBytes());
+    }
+
+    /** Returns the durable state of the overlay, or null if there is none. */
+    Message overlayState() throws IOException {
+        final byte[] encoded = state(VenationNode.OVERLAY);
+        try {
+            return encoded == null ? null : new OverlayCodec().decode(new UnsafeBuffer(encoded), 0, encoded.length);
+        } catch (final IllegalArgumentException e) {
+            throw new IOException(
+                    path + ": another version of Venation has written it. Start the node with that version", e);
+        }
+    }
+
+    /** Replaces the state of the overlay while the node is not running. */
+    void overlayState(final Message state) throws IOException {
+        state(VenationNode.OVERLAY, ProtocolHost.encode(new OverlayCodec(), state));
     }
 
     /** Returns the encoded state of a protocol, or null if there is none. */

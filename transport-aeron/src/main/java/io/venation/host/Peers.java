@@ -257,6 +257,7 @@ final class Peers implements AutoCloseable {
         private void sendAll() {
             while (true) {
                 final byte[] message;
+                final Connection used;
                 final MessageOutput output;
                 synchronized (this) {
                     message = current == null ? null : queue.poll();
@@ -265,13 +266,21 @@ final class Peers implements AutoCloseable {
                         return;
                     }
                     queuedLength -= message.length;
+                    used = current;
                     output = current.output;
                 }
                 try {
                     output.send(message);
                 } catch (final IOException e) {
-                    // the message is lost, and the client connects again
+                    onLoss(used); // the message is lost
                 }
+            }
+        }
+
+        /** The client of this node connects again by itself. The other node may not, for example after it was killed. */
+        private synchronized void onLoss(final Connection connection) {
+            if (connection == current && connection != own) {
+                current = own != null && own.output != null ? own : null;
             }
         }
 

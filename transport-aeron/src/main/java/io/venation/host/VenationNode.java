@@ -219,15 +219,7 @@ public final class VenationNode implements AutoCloseable {
         directory.invitationKey(); // now, because two commands at once would make two
         previousAddress = directory.lastAddress();
         directory.address(address);
-        final byte[] encoded = directory.state(OVERLAY);
-        final Message state;
-        try {
-            state = encoded == null ? null : codec.decode(new UnsafeBuffer(encoded), 0, encoded.length);
-        } catch (final IllegalArgumentException e) {
-            throw new IOException(
-                    directory.path() + ": another version of Venation has written it. Start the node with that version",
-                    e);
-        }
+        final Message state = directory.overlayState();
         thread.run(() -> {
             overlay = new Overlay(host, network, address, context.zone, new Listener());
             overlay.onStart(state);
@@ -402,6 +394,7 @@ public final class VenationNode implements AutoCloseable {
                     output,
                     "the node does not use the store of the network. Start it with --store: venation node start --store");
         } else {
+            store.messages().requireReader(output);
             store.messages().receive(from.id().digest(), output, message, length);
         }
     }
@@ -429,10 +422,10 @@ public final class VenationNode implements AutoCloseable {
             thread.run(() -> context.onBroadcast.accept(broadcast)); // if it fails, the overlay continues
         }
 
-        /** Otherwise one liar could replace all members of the ledger. */
+        /** Otherwise one liar could replace all members of the ledger. While the ledger starts, its members are unknown. */
         @Override
         public boolean mayRemove(final Digest node) {
-            return !isProtected(node);
+            return ledgerStarted.getCount() == 0 && !isProtected(node);
         }
 
         @Override

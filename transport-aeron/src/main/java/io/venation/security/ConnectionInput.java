@@ -23,6 +23,9 @@ final class ConnectionInput {
 
     static final int REASON_LIMIT = 1_024;
 
+    /** Messages after which the reader lets other virtual threads run. It would never wait if a peer sends fast enough. */
+    private static final int TURN_LENGTH = 64;
+
     /** A node has refused the connection. The message continues a sentence that starts with the name of this node. */
     static final class RefusedException extends IOException {
         private static final long serialVersionUID = 1L;
@@ -86,7 +89,10 @@ final class ConnectionInput {
      * @throws IOException if the connection is lost.
      */
     String readEnd(final ConnectionHandler handler) throws IOException {
-        while (true) {
+        for (long count = 1; ; count++) {
+            if (count % TURN_LENGTH == 0) {
+                Thread.yield();
+            }
             final int end = read(NODE_MESSAGE_LIMIT);
             if (header.schemaId() != MessageHeaderDecoder.SCHEMA_ID) {
                 handler.onMessage(buffer, end);

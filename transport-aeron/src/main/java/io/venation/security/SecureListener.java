@@ -133,7 +133,8 @@ public final class SecureListener implements AutoCloseable {
         final SecureListener listener = new SecureListener(server, keys, handlers, clock, clientLimits);
         // JDK 25 can forget to wake a virtual thread that accepts, if many other sockets are closed at the same time
         Thread.ofPlatform().daemon().name("tls-accept").start(listener::accept);
-        Thread.ofVirtual().name("tls-timer").start(listener::watch);
+        // Strangers can keep the carriers of virtual threads busy, and this thread ends their connections.
+        Thread.ofPlatform().daemon().name("tls-timer").start(listener::watch);
         return listener;
     }
 

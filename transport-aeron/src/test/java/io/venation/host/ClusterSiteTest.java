@@ -9,6 +9,7 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
 import io.aeron.archive.client.AeronArchive;
 import io.aeron.archive.codecs.SourceLocation;
+import io.aeron.cluster.RecordingLog;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusterMarkFile;
 import io.venation.aeron.EmbeddedDriver;
@@ -20,6 +21,7 @@ import io.venation.security.DatagramKeys;
 import io.venation.security.NodeId;
 import io.venation.security.SharedSecret;
 import io.venation.transfer.Turns;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -78,6 +80,35 @@ final class ClusterSiteTest {
                 .aeron(driver.aeron())
                 .controlRequestChannel(request)
                 .controlResponseChannel(response);
+    }
+
+    @Test
+    void shouldDeleteALogLaterIfTheArchiveStillRecordsIt() throws Exception {
+        final NodeChannels node = node(1);
+        final Epoch epoch = new Epoch(1, 0, List.of(new Digest(1, 0, 0, 0)));
+        try (EmbeddedDriver driver = launch(node);
+                ClusterSite site = startSite(driver, node);
+                AeronArchive archive = AeronArchive.connect(archive(driver, IPC, IPC))) {
+            EpochMember.makeLog(site, epoch);
+            final File log = EpochMember.directory(site, epoch);
+            try (RecordingLog recordings = new RecordingLog(log, true)) {
+                recordings.appendTerm(RECORDING_ID, 0, 0, 0);
+            }
+            archive.startRecording(IPC, STREAM_ID, SourceLocation.LOCAL, true);
+            try (ExclusivePublication recorded = driver.aeron().addExclusivePublication(IPC, STREAM_ID)) {
+                Turns.until(() -> recorded.offer(new UnsafeBuffer(new byte[1])) > 0);
+                Turns.until(() -> hasRecording(archive));
+                EpochMember.deleteLog(site, log);
+                assertTrue(log.exists());
+            }
+            Turns.until(() -> archive.getStopPosition(RECORDING_ID) > 0);
+
+            EpochMember.deleteLog(site, log);
+
+            assertFalse(hasRecording(archive));
+            assertFalse(log.exists());
+        }
+        assertEquals(1, errors.size(), errors::toString);
     }
 
     private static boolean hasRecording(final AeronArchive archive) {

@@ -10,6 +10,8 @@ import io.venation.aeron.FreePort;
 import io.venation.cam.DeduplicationNetwork.Result.Stored;
 import io.venation.cam.StoreCommand;
 import io.venation.cam.StoreLedger;
+import io.venation.codec.node.BooleanType;
+import io.venation.codec.node.PutFramesEncoder;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
 import io.venation.hashing.DigestAlgorithm;
@@ -21,6 +23,7 @@ import io.venation.object.ObjectReader;
 import io.venation.object.ObjectWriter;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
+import io.venation.security.MessageOutput;
 import io.venation.security.NodeId;
 import io.venation.security.Relay;
 import io.venation.security.TrustedNode;
@@ -47,6 +50,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -538,6 +542,31 @@ final class DistributedCAMTest {
             final IOException refusal =
                     assertThrows(IOException.class, () -> client.replaceMembers(members, Epoch.Trust.NOBODY));
             assertTrue(refusal.getMessage().contains("--store"), refusal::getMessage);
+        }
+    }
+
+    @Test
+    void shouldDisconnectAWriterThatReadsNoAnswers() {
+        final List<Digest> frames = List.of(new Digest(1, 2, 3, 4));
+        final byte[] digests = FrameMessages.encode(frames);
+        final byte[] put = Requests.encode((buffer, header) -> new PutFramesEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .sweep(Long.MAX_VALUE) // the first puts wait for this sweep, and the node refuses the others
+                .isMarks(BooleanType.F)
+                .putDigests(digests, 0, digests.length));
+        final TrustedNode writer = TrustedNode.unnamed(node.id(), List.of(), "");
+        final CompletableFuture<Void> reading = new CompletableFuture<>();
+        final MessageOutput output = answer -> reading.join();
+        try {
+            final IOException refusal = assertThrows(IOException.class, () -> {
+                for (int i = 0; i < 2 * FrameMessages.UNSENT_LIMIT; i++) {
+                    node.decode(writer, output, new UnsafeBuffer(put), put.length);
+                    node.requireStore().check(node.id().digest(), true, frames).join(); // runs after the put
+                }
+            });
+            assertEquals("the user does not read the answers to its puts", refusal.getMessage());
+        } finally {
+            reading.complete(null);
         }
     }
 }

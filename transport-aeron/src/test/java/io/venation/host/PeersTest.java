@@ -140,6 +140,19 @@ class PeersTest {
         assertReceives(3);
     }
 
+    /** The other node was killed, so its connection has no end. */
+    @Test
+    void shouldOpenItsOwnConnectionAfterALoss() throws Exception {
+        final ConnectionHandler lost = peers.accept(TrustedNode.unnamed(NodeId.of(other), List.of(), ""));
+        lost.onOpen(message -> {
+            throw new IOException("Broken pipe");
+        });
+        lost.onMessage(new UnsafeBuffer(message(1)), message(1).length);
+        do {
+            peers.send(other, message(2));
+        } while (received.poll(10, TimeUnit.MILLISECONDS) == null);
+    }
+
     /** A node that starts knows the others only after some time. Until then, it gives them no keys for datagrams. */
     @Test
     void shouldLetANewMemberConnectAgain() throws Exception {

@@ -108,11 +108,12 @@ class VenationNodeTest {
     }
 
     @Test
-    void shouldRestartOnlyWithItsOwnJoinLine() throws Exception {
+    void shouldRestartOnlyInItsOwnNetwork() throws Exception {
         final VenationNode first = launch(context("a"));
         final Invitation invitation = first.invite(DAY_MS);
         launch(context("b").invitation(invitation)).close();
-        final Invitation other = first.invite(2 * DAY_MS);
+        final VenationNode foreign = launch(context("c"));
+        final Invitation other = foreign.invite(DAY_MS);
         first.close(); // a restart does not need the member that has made the line
 
         launch(context("b").invitation(invitation)).close();
@@ -120,7 +121,42 @@ class VenationNodeTest {
             final NodeContext context = context(name).invitation(other);
             final IOException refusal = assertThrows(IOException.class, () -> launch(context));
             assertTrue(refusal.getMessage().contains("already belongs to a network"), refusal.getMessage());
+            assertNull(directory(name).keys().trusted().find(foreign.id()));
         }
+    }
+
+    /** The node that has invited it is gone, and the remaining member has never met it. */
+    @Test
+    void shouldReturnToItsNetworkWithANewJoinLine() throws Exception {
+        final VenationNode first = launch(context("a"));
+        FirstStart.foundOrJoin(context("b").invitation(first.invite(DAY_MS)));
+        final VenationNode remaining = launch(context("c").invitation(first.invite(DAY_MS)));
+        first.close();
+
+        final VenationNode returned = launch(context("b").invitation(remaining.invite(DAY_MS)));
+
+        for (final VenationNode node : List.of(remaining, returned)) {
+            final Digest other = (node == remaining ? returned : remaining).id().digest();
+            while (node.status().get().members().stream()
+                    .noneMatch(member -> member.node().equals(other) && member.incarnation() > 0)) {
+                Thread.sleep(10);
+            }
+        }
+    }
+
+    @Test
+    void shouldForgetTheMembersOfItsEarlierNetwork() throws Exception {
+        final VenationNode earlier = launch(context("a"));
+        launch(context("b").invitation(earlier.invite(DAY_MS))).close();
+        final KeyDirectory keys = directory("b").keys();
+        assertNotNull(keys.trusted().find(earlier.id()));
+        keys.rotate();
+        final VenationNode later = launch(context("c"));
+
+        launch(context("b").invitation(later.invite(DAY_MS)));
+
+        assertNull(keys.trusted().find(earlier.id()));
+        assertNotNull(keys.trusted().find(later.id()));
     }
 
     @Test

@@ -10,11 +10,17 @@ import io.venation.codec.security.KeyNumbersEncoder;
 import io.venation.codec.security.MessageHeaderEncoder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class ConnectionInputTest {
     private static final int TRIAL_COUNT = 100_000;
@@ -54,6 +60,36 @@ class ConnectionInputTest {
                 input(keyNumbers(7, 0xFFFF_FFFEL)).readGreeting());
         assertEquals("closed", input(end("closed")).readEnd(new RecordedConnection()));
         assertEquals("", input(end("")).readEnd(new RecordedConnection()));
+    }
+
+    /** The peers send faster than the readers can read, so no reader ever waits. */
+    @Test
+    @Timeout(60)
+    void shouldLetOtherVirtualThreadsRun() throws InterruptedException {
+        final byte[] ignored = keyNumbers(1, 2);
+        final CountDownLatch started = new CountDownLatch(Runtime.getRuntime().availableProcessors() + 1);
+        final AtomicBoolean isOver = new AtomicBoolean();
+        try (ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (long i = started.getCount(); i > 0; i--) {
+                final InputStream endless = new InputStream() {
+                    private long position;
+
+                    @Override
+                    public int read() {
+                        return isOver.get() ? -1 : ignored[(int) (position++ % ignored.length)] & 0xFF;
+                    }
+                };
+                readers.submit(() -> {
+                    started.countDown();
+                    return new ConnectionInput(endless, () -> 0).readEnd(new RecordedConnection());
+                });
+            }
+            try {
+                started.await();
+            } finally {
+                isOver.set(true);
+            }
+        }
     }
 
     @Test
