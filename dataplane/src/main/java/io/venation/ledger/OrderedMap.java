@@ -136,7 +136,7 @@ public final class OrderedMap implements StateMachine {
     }
 
     /** Returns a command that changes nothing. Its condition is that the map does not contain the key. */
-    static byte[] deleteIfAbsent(final byte[] key) {
+    public static byte[] deleteIfAbsent(final byte[] key) {
         return command(MapCondition.IF_ABSENT, true, key, NOTHING, NOTHING);
     }
 

@@ -329,10 +329,12 @@ public class ProvisionalWrites {
         if (!isChanged || saving != null) {
             return;
         }
-        final Digest root = entries.root(); // fails if the disk is full, and a later call tries again
+        // If the disk is full, a later call tries again. So record first: a counted root that roots() lacks would be
+        // freed until then.
+        states.record(); // the writes replace its values, so a restart needs both
+        final Digest root = entries.root();
         store.pin(address(root));
         states.update(); // otherwise the frames of a short-lived root would stay until the next start
-        states.record(); // the writes replace its values, so a restart needs both
         saving = root;
         isChanged = false;
         final List<ProvisionalWrite> added = List.copyOf(unsaved);

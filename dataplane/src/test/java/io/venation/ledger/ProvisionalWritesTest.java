@@ -8,6 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.receipt.Digest;
 import io.venation.sim.World;
+import io.venation.store.LocalStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -43,13 +47,16 @@ final class ProvisionalWritesTest {
     /** Nodes whose provisional writes never reach the ledger from them. */
     private final Set<Digest> unanswered = new HashSet<>();
 
+    /** Number of pins until the disk of the first node is full. */
+    private int pinRoom = Integer.MAX_VALUE;
+
     private final ModelLedger ledger = new ModelLedger(
             world,
             (host, store, kernels, others, clusters) ->
                     new LedgerNode(
                             host,
                             founding,
-                            store,
+                            withFullDisk(host.self(), store),
                             kernels,
                             OrderedMap::new,
                             others,
@@ -84,6 +91,16 @@ final class ProvisionalWritesTest {
     @AfterEach
     void close() {
         ledger.close();
+    }
+
+    private LocalStore withFullDisk(final Digest node, final LocalStore store) {
+        return (LocalStore) Proxy.newProxyInstance(
+                LocalStore.class.getClassLoader(), new Class<?>[] {LocalStore.class}, (proxy, method, arguments) -> {
+                    if (node.equals(nodes.getFirst()) && "pin".equals(method.getName()) && pinRoom-- <= 0) {
+                        throw new UncheckedIOException(new IOException("No space left on device"));
+                    }
+                    return method.invoke(store, arguments);
+                });
     }
 
     private LedgerNode node(final int number) {
@@ -348,6 +365,32 @@ final class ProvisionalWritesTest {
         world.divide(Map.of());
         awaitMerged();
         assertEquals(Map.of("colour", "red9"), certified(node(4)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void shouldKeepWritesAfterAFullDisk(final int lastPinCount) {
+        world.divide(Map.of(nodes.getFirst(), 1));
+        pinRoom = lastPinCount;
+        final List<Integer> counts = new ArrayList<>();
+        despiteFullDisk(() ->
+                node(1).provisionalWrites().put("shape".getBytes(US_ASCII), "round".getBytes(US_ASCII), counts::add));
+        for (int ms = 0; ms < 20_000; ms += STEP_MS) {
+            despiteFullDisk(() -> world.run(STEP_MS));
+        }
+        pinRoom = Integer.MAX_VALUE;
+        await(() -> !counts.isEmpty());
+        world.crash(nodes.getFirst());
+        world.start(nodes.getFirst());
+        assertEquals(Map.of("shape", "round"), changes(1));
+    }
+
+    private static void despiteFullDisk(final Runnable action) {
+        try {
+            action.run();
+        } catch (final UncheckedIOException e) {
+            // a host reports it, and continues
+        }
     }
 
     /** Messages and commands contain only some of them. */

@@ -82,14 +82,13 @@ final class LedgerConflictsCommand implements Callable<Integer> {
         final byte[] current = map.get(key);
         final byte[] command;
         if (conflict.value() == null) {
-            command = OrderedMap.deleteIfValue(key, current == null ? new byte[0] : current);
+            command = current == null ? OrderedMap.deleteIfAbsent(key) : OrderedMap.deleteIfValue(key, current);
         } else if (current == null) {
             command = OrderedMap.putIfAbsent(key, conflict.value());
         } else {
             command = OrderedMap.putIfValue(key, conflict.value(), current);
         }
-        final boolean isGone = conflict.value() == null && current == null;
-        if (!isGone && LedgerText.submit(client, command).outcome().result()[0] != OrderedMap.DONE) {
+        if (LedgerText.submit(client, command).outcome().result()[0] != OrderedMap.DONE) {
             throw new CommandFailure(RawText.decode(key) + ": has just changed, so the conflict stays. Read the key:"
                     + " venation ledger get " + RawText.decode(key) + " --latest" + node.arguments());
         }

@@ -59,8 +59,9 @@ final class LedgerGetCommand implements Callable<Integer> {
         final MapProof found;
         final NavigableMap<byte[], byte[]> provisional;
         try (NodeClient client = node.connect()) {
+            provisional = LedgerText.provisional(
+                    client, !latest && proof == null, keyBytes); // first: a merge moves them to the state
             found = MapProof.of(latest ? client.latest(keyBytes, false) : client.state(false), keyBytes, client::frame);
-            provisional = LedgerText.provisional(client, !latest && proof == null, keyBytes);
             if (proof != null) {
                 Files.write(proof, node.prove(client, found));
             }

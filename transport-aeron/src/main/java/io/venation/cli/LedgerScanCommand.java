@@ -5,6 +5,7 @@ import io.venation.ledger.CertifiedMap;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,11 +49,13 @@ final class LedgerScanCommand implements Callable<Integer> {
         final Console console = Console.of(spec);
         final byte[] start = LedgerText.key(spec, prefix);
         try (NodeClient client = node.connect()) {
+            final NavigableMap<byte[], byte[]> provisional =
+                    LedgerText.provisional(client, !latest, start); // first: a merge moves them to the state
             final CertifiedMap map = new CertifiedMap(
                     (latest ? client.latest(start, true) : client.state(false)).state(), client::frame);
             LedgerText.scan(
                     map,
-                    LedgerText.provisional(client, !latest, start),
+                    provisional,
                     start,
                     (key, value, isProvisional) -> print(console, key, RawText.decode(value), isProvisional));
         }
