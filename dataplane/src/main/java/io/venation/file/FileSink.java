@@ -226,9 +226,10 @@ public final class FileSink {
             if (origin != null) {
                 origin.mark(temporary);
             }
-            OpenDirectory.setMode(temporary, mode);
             Files.getFileAttributeView(temporary, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                     .setTimes(modified, null, null);
+            OpenDirectory.setMode(
+                    temporary, mode); // last, because the JDK must be able to read the file to set its time
             channel.force(true);
             channel.close();
             rename();

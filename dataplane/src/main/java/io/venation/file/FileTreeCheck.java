@@ -24,6 +24,9 @@ final class FileTreeCheck {
     private final Map<Digest, Size> sizes = new HashMap<>();
     private final Deque<Level> levels = new ArrayDeque<>();
 
+    /** Entries of the distinct directories. These can share their frames, so a small object can have billions. */
+    private long readCount;
+
     /** Size of a directory with everything below it. The depth includes the directory itself. */
     private record Size(long entries, int depth) {}
 
@@ -100,6 +103,12 @@ final class FileTreeCheck {
         directories.open(root);
         directories.forEach(entries::add);
         levels.push(new Level(name, root, entries));
+        readCount += entries.size();
+        if (readCount > limits.entries()) {
+            throw new FileTreeException("%s: describes more than %,d files and directories, nothing was written."
+                            .formatted(levels.peekLast().root, limits.entries())
+                    + " If you trust its origin, raise the limit with --max-entries");
+        }
     }
 
     private void requireDepth(final int depth) {

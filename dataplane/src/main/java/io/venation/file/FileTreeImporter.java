@@ -13,7 +13,6 @@ import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -209,7 +208,7 @@ public final class FileTreeImporter {
                 LockSupport.parkNanos(STILL_WAIT_NS);
                 return;
             }
-            channel = new Counted(open(filePlace, fileOptions));
+            channel = new Counted(OpenDirectory.read(file, filePlace, fileOptions.length == 0));
         }
         if (files.writeSome(channel) < 0) {
             endFile();
@@ -230,12 +229,6 @@ public final class FileTreeImporter {
         } else {
             root = stored;
         }
-    }
-
-    private static FileChannel open(final Path file, final LinkOption... options) throws IOException {
-        return options.length == 0
-                ? FileChannel.open(file, StandardOpenOption.READ)
-                : FileChannel.open(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
     }
 
     /** Counts the bytes that are read. */

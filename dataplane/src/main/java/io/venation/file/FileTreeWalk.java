@@ -45,7 +45,7 @@ public final class FileTreeWalk implements AutoCloseable {
      *
      * @return false at the end.
      * @throws IOException   if a directory cannot be read.
-     * @throws FileTreeException for a FIFO, socket or device, and for the name of a temporary file.
+     * @throws FileTreeException for a FIFO, socket or device, for the name of a temporary file, and for a path that no target accepts.
      */
     public boolean next() throws IOException {
         if (path == null) {
@@ -79,6 +79,11 @@ public final class FileTreeWalk implements AutoCloseable {
         if (RawPath.isReserved(bytes, 0, bytes.length)) {
             throw new FileTreeException(RawPath.printable(path) + ": names that begin with " + TemporaryFiles.PREFIX
                     + " are reserved for temporary files: remove or rename it");
+        }
+        if (path.toString().length() > RawPath.LENGTH_LIMIT / 3 // a character has at most three bytes
+                && RawPath.relative(root, path).length > RawPath.LENGTH_LIMIT) {
+            throw new FileTreeException(RawPath.printable(path) + ": the path is longer than " + RawPath.LENGTH_LIMIT
+                    + " bytes: shorten it");
         }
         attributes = Files.readAttributes(place, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
         if (attributes.isDirectory()) {

@@ -5,6 +5,8 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
@@ -176,6 +178,32 @@ public final class OpenDirectory implements AutoCloseable {
             throw new FileSystemException(place.toString(), null, "is a symbolic link");
         } else {
             Files.setAttribute(place, MODE, mode);
+        }
+    }
+
+    /**
+     * Opens a file for reading. If another process has replaced it with a FIFO, {@link FileChannel#open} would wait for ever.
+     *
+     * @param path        for messages.
+     * @param place       of the file.
+     * @param followsLink whether it may be a symbolic link.
+     * @throws IOException if it is no regular file, or cannot be read.
+     */
+    static FileChannel read(final Path path, final Path place, final boolean followsLink) throws IOException {
+        if (!HAS_DESCRIPTORS) {
+            return followsLink ? FileChannel.open(place) : FileChannel.open(place, LinkOption.NOFOLLOW_LINKS);
+        }
+        final int descriptor = Descriptors.open(path, place, followsLink ? 0 : Descriptors.O_NOFOLLOW);
+        try {
+            final Path file = DESCRIPTORS.resolve(Integer.toString(descriptor));
+            if (!Files.isRegularFile(file)) {
+                throw new FileSystemException(RawPath.printable(path), null, "is no longer a regular file");
+            }
+            return FileChannel.open(file);
+        } catch (final AccessDeniedException e) {
+            throw (IOException) new AccessDeniedException(RawPath.printable(path)).initCause(e);
+        } finally {
+            Descriptors.close(descriptor);
         }
     }
 

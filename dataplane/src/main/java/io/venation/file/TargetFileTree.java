@@ -86,6 +86,8 @@ public final class TargetFileTree implements AutoCloseable {
                 origin.require(this.root.place(name), this.root.path(name));
             }
             rootMode = isFile || top.length > 0 ? WRITABLE : allowWriting(this.root);
+            FileChannel.open(this.root.place(), StandardOpenOption.READ)
+                    .close(); // otherwise it cannot be forced at the end
             temporaries = new TemporaryFiles(this.root, isFile ? null : top);
         } catch (final IOException e) {
             this.root.close();

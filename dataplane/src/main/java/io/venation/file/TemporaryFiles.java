@@ -178,7 +178,11 @@ public final class TemporaryFiles implements AutoCloseable {
             if (length < 0) {
                 remove(root, prefix, false);
             } else {
-                try (OpenDirectory scope = root.below(RawPath.relative(in.readNBytes(length)))) {
+                final byte[] path = in.readNBytes(Math.min(length, RawPath.LENGTH_LIMIT + 1));
+                if (path.length > 0 && RawPath.defect(path) != null) {
+                    return; // another user has written it
+                }
+                try (OpenDirectory scope = root.below(RawPath.relative(path))) {
                     remove(scope, prefix, true);
                 }
             }

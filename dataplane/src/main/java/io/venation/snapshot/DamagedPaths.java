@@ -5,6 +5,7 @@ import io.venation.graph.NodeKinds;
 import io.venation.graph.RootKind;
 import io.venation.object.ByteName;
 import io.venation.object.DirectoryEntry;
+import io.venation.object.DirectoryLimits;
 import io.venation.object.DirectoryReader;
 import io.venation.object.ObjectDamageException;
 import io.venation.object.ReferenceKind;
@@ -18,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,9 @@ public final class DamagedPaths {
      * For each visited node: whether it is one of the given frames or refers to one, directly or through other nodes.
      */
     private final Map<Digest, Boolean> needing = new HashMap<>();
+
+    /** Entries that the running search has read. */
+    private long readCount;
 
     /** A node on the path from the root, with the nodes that it refers to. */
     private static final class Node {
@@ -85,6 +90,7 @@ public final class DamagedPaths {
             return visitor.test(List.of());
         }
         final Deque<Level> levels = new ArrayDeque<>();
+        readCount = 0;
         boolean goesOn = enter(List.of(), root, levels, visitor);
         while (goesOn && !levels.isEmpty()) {
             final Level level = levels.element();
@@ -109,12 +115,15 @@ public final class DamagedPaths {
         return goesOn;
     }
 
-    /** Opens a directory, as far as it can be read. */
+    /** Opens a directory, as far as it can be read. Beyond the default limits, visits the directory instead of its contents. */
     private boolean enter(
             final List<ByteName> path,
             final Digest root,
             final Deque<Level> levels,
             final Predicate<List<ByteName>> visitor) {
+        if (readCount > DirectoryLimits.DEFAULT.entries() || levels.size() >= DirectoryLimits.DEFAULT.depth()) {
+            return visitor.test(path);
+        }
         final List<DirectoryEntry> entries = new ArrayList<>();
         try {
             directories.open(root);
@@ -122,16 +131,20 @@ public final class DamagedPaths {
         } catch (final ObjectDamageException _) {
             // one of the directory's own nodes is missing or malformed
         }
+        readCount += entries.size();
         levels.push(new Level(path, entries.iterator()));
-        return !isListNeeding(root, Integer.MAX_VALUE) || visitor.test(path);
+        return !isListNeeding(root, Integer.MAX_VALUE, new HashSet<>()) || visitor.test(path);
     }
 
     /**
      * Returns whether one of the directory's own nodes is among the frames. The contents of its entries do not count.
      */
-    private boolean isListNeeding(final Digest node, final int level) {
+    private boolean isListNeeding(final Digest node, final int level, final Set<Digest> seen) {
         if (frames.contains(node)) {
             return true;
+        }
+        if (!seen.add(node)) {
+            return false;
         }
         final List<Digest> children = new ArrayList<>();
         final int[] childLevel = new int[1];
@@ -141,7 +154,7 @@ public final class DamagedPaths {
                 children.add(Digest.read(child));
             }
         });
-        return children.stream().anyMatch(child -> isListNeeding(child, childLevel[0]));
+        return children.stream().anyMatch(child -> isListNeeding(child, childLevel[0], seen));
     }
 
     private boolean isNeeding(final Digest root) {

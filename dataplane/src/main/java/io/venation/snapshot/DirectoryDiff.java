@@ -24,6 +24,8 @@ public final class DirectoryDiff {
     private final DirectoryReader before;
     private final DirectoryReader after;
     private final DirectoryLimits limits;
+    /** Entries that the running comparison has read on both sides. */
+    private long readCount;
 
     /**
      * A path that differs.
@@ -34,7 +36,7 @@ public final class DirectoryDiff {
      */
     public record Difference(List<ByteName> path, DirectoryEntry before, DirectoryEntry after) {}
 
-    /** A directory on the path from the root, with its remaining differences. */
+    /** A directory on the path from the root, with its remaining differences. Their paths begin in this directory. */
     private record Level(List<ByteName> path, Iterator<Difference> differences) {}
 
     /**
@@ -63,6 +65,7 @@ public final class DirectoryDiff {
      */
     public void compare(final Digest first, final Digest second, final Consumer<Difference> consumer) {
         long count = 0;
+        readCount = 0;
         final Deque<Level> levels = new ArrayDeque<>();
         levels.push(level(List.of(), first, second));
         while (!levels.isEmpty()) {
@@ -71,7 +74,9 @@ public final class DirectoryDiff {
                 levels.pop();
                 continue;
             }
-            final Difference difference = level.differences.next();
+            final Difference next = level.differences.next();
+            final Difference difference =
+                    new Difference(below(level.path, next.path.getFirst()), next.before, next.after);
             if (++count > limits.entries()) {
                 throw new SnapshotException(
                         "more than " + limits.entries() + " paths differ. If you trust the origin of both directories,"
@@ -94,15 +99,23 @@ public final class DirectoryDiff {
         final TreeMap<ByteName, Difference> differences = new TreeMap<>();
         if (!first.equals(second)) {
             before.open(first);
-            before.forEach(entry ->
-                    differences.put(entry.name(), new Difference(below(path, entry.name()), entry, null)));
+            before.forEach(entry -> differences.put(entry.name(), new Difference(count(entry), entry, null)));
             after.open(second);
             after.forEach(entry -> differences.merge(
                     entry.name(),
-                    new Difference(below(path, entry.name()), null, entry),
+                    new Difference(count(entry), null, entry),
                     (left, right) -> left.before.equals(entry) ? null : new Difference(left.path, left.before, entry)));
         }
         return new Level(path, differences.values().iterator());
+    }
+
+    /** Counts an entry, and returns its path in its directory. Equal entries count too, because reading them takes time. */
+    private List<ByteName> count(final DirectoryEntry entry) {
+        if (++readCount / 2 > limits.entries()) {
+            throw new SnapshotException("the directories that differ have more than " + limits.entries()
+                    + " entries. If you trust their origin, raise the limit with --max-entries");
+        }
+        return List.of(entry.name());
     }
 
     static List<ByteName> below(final List<ByteName> path, final ByteName name) {

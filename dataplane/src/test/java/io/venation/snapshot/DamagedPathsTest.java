@@ -12,6 +12,7 @@ import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.object.ByteName;
 import io.venation.object.DirectoryEntry;
+import io.venation.object.DirectoryLimits;
 import io.venation.object.DirectoryWriter;
 import io.venation.object.FrameFault;
 import io.venation.object.ObjectWriter;
@@ -93,6 +94,16 @@ class DamagedPathsTest {
             lost.clear();
         }
         assertEquals(List.of(""), paths(root, root));
+    }
+
+    @Test
+    void shouldNameADirectoryInsteadOfContentsBeyondTheDepthLimit() {
+        final Digest small = file(2, 100);
+        Digest root = directory(entry("f", small, 100));
+        for (int i = 0; i < 2 * DirectoryLimits.DEFAULT.depth(); i++) {
+            root = directory(folder("a", root));
+        }
+        assertEquals(List.of("a" + "/a".repeat(DirectoryLimits.DEFAULT.depth() - 1)), paths(root, small));
     }
 
     @Test

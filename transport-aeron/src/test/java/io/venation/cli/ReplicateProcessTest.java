@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -311,6 +312,35 @@ final class ReplicateProcessTest {
                         source.toString(),
                         target.resolve("new").toString()),
                 target.toString());
+    }
+
+    /** The JDK opens a file to set its time. */
+    @Test
+    void shouldRestoreAFileThatItsOwnerCannotRead() throws Exception {
+        Assumptions.assumeTrue(IS_ROOT, "only root can store such a file");
+        Files.setAttribute(Files.writeString(Files.createDirectory(source).resolve("shadow"), "x"), "unix:mode", 0);
+        final String store = folder.resolve("store").toString();
+        assertEquals(
+                0,
+                CommandRun.of("snapshot", "create", "etc", source.toString(), "--store", store)
+                        .exitCode());
+        final CommandRun result = Forked.run(
+                WITHOUT_PRIVILEGE, Map.of(), "snapshot", "restore", "etc", target.toString(), "--store", store);
+        assertEquals(0, result.exitCode(), result::toString);
+        assertEquals(Set.of(), Files.getPosixFilePermissions(target.resolve("shadow")));
+    }
+
+    /** The command could write the file, but not make its name durable. */
+    @Test
+    void shouldRefuseATargetThatCannotBeRead() throws Exception {
+        Files.writeString(source, "x");
+        Files.createDirectory(target);
+        Files.setAttribute(target, "unix:mode", 0300);
+        final CommandRun result =
+                Forked.run(WITHOUT_PRIVILEGE, Map.of(), "replicate", source.toString(), target.toString());
+        Files.setAttribute(target, "unix:mode", 0700);
+        assertFailure(result, target.toString(), "Permission denied");
+        assertLeft(target);
     }
 
     /** Simulates a full disk with a limit on the size of files, which needs no privileges. */

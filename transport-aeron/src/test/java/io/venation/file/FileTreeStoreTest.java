@@ -18,6 +18,8 @@ import io.venation.object.ObjectDamageException;
 import io.venation.object.ObjectFault;
 import io.venation.object.ObjectReader;
 import io.venation.receipt.Digest;
+import io.venation.snapshot.DirectoryDiff;
+import io.venation.snapshot.SnapshotException;
 import io.venation.store.MemoryFrameStore;
 import io.venation.transfer.TestTree;
 import io.venation.transfer.TreeComparison;
@@ -25,10 +27,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class FileTreeStoreTest {
@@ -92,6 +96,62 @@ class FileTreeStoreTest {
         Files.copy(source.resolve("a"), source.resolve("b"));
         assertFalse(first.equals(storer.put(source).root()));
         assertEquals(before + 1, store.frameCount(), "another directory, the same file");
+    }
+
+    /** Different directories can share their frames, so the check must not read all of them first. */
+    @Test
+    void shouldStopReadingAtTheLimit() {
+        final Digest root = nest(40);
+        final DirectoryLimits limits = new DirectoryLimits(9, 100);
+        final FileTreeException refused = assertThrows(
+                FileTreeException.class, () -> restorer(limits).restoreDirectory(root, work.resolve("target")));
+        assertTrue(refused.getMessage().contains("describes more than 9 files"), refused.getMessage());
+        final DirectoryReader reader = DirectoryReader.trusting(store);
+        final Digest other = nest(41);
+        final List<DirectoryDiff.Difference> differences = new ArrayList<>();
+        assertThrows(
+                SnapshotException.class,
+                () -> new DirectoryDiff(reader, reader, limits).compare(root, other, differences::add));
+        assertEquals(4, differences.size(), "five pairs of directories have ten entries");
+    }
+
+    @Test
+    void shouldRefuseAPathThatCannotBeRestored() throws IOException {
+        final Path half = Path.of(("x".repeat(250) + "/").repeat(9));
+        final Path upper = Files.createDirectories(work.resolve("source").resolve(half));
+        Files.createDirectories(work.resolve("lower").resolve(half));
+        Files.move(work.resolve("lower"), upper.resolve("lower"));
+        try {
+            final FileTreeException refused =
+                    assertThrows(FileTreeException.class, () -> storer.put(work.resolve("source")));
+            assertTrue(refused.getMessage().endsWith("longer than 4096 bytes: shorten it"), refused.getMessage());
+        } finally {
+            Files.move(upper.resolve("lower"), work.resolve("lower")); // so that JUnit can delete it
+        }
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldNotWaitForAFifoThatHasReplacedAFile() throws Exception {
+        final Path fifo = work.resolve("fifo");
+        assertEquals(0, new ProcessBuilder("mkfifo", fifo.toString()).start().waitFor());
+        final IOException refused = assertThrows(IOException.class, () -> OpenDirectory.read(fifo, fifo, false));
+        assertEquals(fifo + ": is no longer a regular file", refused.getMessage());
+    }
+
+    /** In a shared directory, another user can write a record of temporary files. */
+    @Test
+    void shouldIgnoreARecordThatLeavesTheTarget() throws IOException {
+        final Path target = Files.createDirectory(work.resolve("target"));
+        final String prefix = TemporaryFiles.PREFIX + "0123456789abcdef-";
+        final Path outside = Files.writeString(work.resolve(prefix + "1"), "x");
+        final Digest file = storer.put(outside).root();
+        for (final byte[] record : List.of(new byte[] {0, 0, 0, 2, '.', '.'}, new byte[] {0, 0, 0, 1, 0})) {
+            Files.write(target.resolve(prefix + "record"), record);
+            restorer.restoreFile(file, OptionalInt.empty(), target.resolve("copy"));
+            Files.delete(target.resolve("copy"));
+        }
+        assertTrue(Files.exists(outside));
     }
 
     @Test
