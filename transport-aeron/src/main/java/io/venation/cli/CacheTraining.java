@@ -73,7 +73,8 @@ final class CacheTraining {
         Thread.ofPlatform()
                 .daemon()
                 .start(() -> System.exit(run("send", args[0], "--to", NODE, "--mtu", "1440", "--keys", keys)));
-        run("receive", "--listen", address, "--into", directory.toString(), "--keys", keys);
+        final String page = Integer.toString(freePort()); // the default port is for the commands of the user
+        run("receive", "--listen", address, "--into", directory.toString(), "--keys", keys, "--page", page);
     }
 
     private static void sign(final NodeKey key) {

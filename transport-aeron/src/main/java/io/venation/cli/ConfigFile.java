@@ -59,8 +59,16 @@ final class ConfigFile {
     static String[] expand(final CommandLine main, final String[] args) {
         CommandLine command = main;
         int nameCount = 0;
-        while (nameCount < args.length && command.getSubcommands().containsKey(args[nameCount])) {
-            command = command.getSubcommands().get(args[nameCount++]);
+        for (int i = 0; i < args.length; i++) { // options such as --profile can come before the name of a command
+            final OptionSpec option = command.getCommandSpec().optionsMap().get(args[i].split("=", 2)[0]);
+            if (command.getSubcommands().containsKey(args[i])) {
+                command = command.getSubcommands().get(args[i]);
+                nameCount = i + 1;
+            } else if (option == null) {
+                break;
+            } else if (!args[i].contains("=")) {
+                i += option.arity().min();
+            }
         }
         final int index = indexOf(args, NAME);
         if (index < 0 || command.getCommandSpec().findOption(NAME) == null) {
@@ -75,7 +83,11 @@ final class ConfigFile {
         expanded.addAll(options(main, command, file, args));
         expanded.addAll(Arrays.asList(args).subList(nameCount, index));
         expanded.addAll(Arrays.asList(args).subList(isJoined ? index + 1 : index + 2, args.length));
-        return expanded.toArray(String[]::new);
+        final String[] result = expanded.toArray(String[]::new);
+        if (indexOf(result, NAME) >= 0) {
+            throw new ParameterException(command, NAME + ": give only one file");
+        }
+        return result;
     }
 
     private static int indexOf(final String[] args, final String name) {

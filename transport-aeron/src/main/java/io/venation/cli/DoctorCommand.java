@@ -154,7 +154,11 @@ public final class DoctorCommand implements VenationCommand {
             if (directory != null) {
                 throw new CommandFailure(OsError.of("--dir=" + directory, e), e);
             }
-            return Finding.ok(DiskCheck.NAME, "not measured: " + OsError.of(place.toString(), e) + ". Use --dir DIR");
+            return Finding.warning(
+                    DiskCheck.NAME,
+                    "not measured: " + OsError.of(place.toString(), e),
+                    "Give the directory of a store or journal: venation doctor --dir DIR",
+                    null);
         }
     }
 

@@ -146,7 +146,13 @@ final class LinkCommandTest {
         assertFails(2, "rat: no such option", wrong);
         assertTrue(
                 wrong.err().contains("'7x'") && wrong.err().contains("json=yes: must be true or false"), wrong.err());
+        assertFails(
+                2,
+                "rat: no such option",
+                CommandRun.of("--verbose", "link", "write", journal(), "--config", config.toString()));
         Files.writeString(config, "keep=7d\nacknowledge=replicated=1\njson=true\n");
+        assertFails(
+                2, "give only one file", link("write", journal(), "--config", config.toString(), "--config=" + config));
         final CommandRun right = link("write", journal(), "--config", config.toString(), "--acknowledge", "written");
         assertEquals(0, right.exitCode(), right::toString);
         assertEquals(0, JSON.std.mapFrom(right.out()).get("frames"));
