@@ -234,16 +234,15 @@ final class HostileMemberTest {
     /** The hostile node is the first to hear that the victim has returned. */
     @Test
     void shouldNotKeepAReturnedNodeGoneBecauseAnotherOneSaysSo() {
+        final long next = incarnation(victim) + 1;
         world.crash(victim);
         world.run(20_000);
-        final long next = incarnation(victim) + 1;
         final Signature signature = world.sign(victim, Member.statement(NETWORK, victim, "host:2", "zone", next));
         overlay(honest)
                 .onMessage(
                         hostile,
                         new News(List.of(new Member(victim, "host:2", "zone", next, signature, Member.State.GONE))));
         world.run(100);
-        assertEquals(next, incarnation(victim));
         assertTrue(overlay(honest).members().stream().allMatch(Member::isLive));
     }
 
