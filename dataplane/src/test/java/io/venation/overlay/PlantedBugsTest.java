@@ -146,8 +146,8 @@ final class PlantedBugsTest {
                 };
             }
         }),
-        ACCEPTS_FORGED_MEMBERS(1929, trusting(Statement.Kind.MEMBER)),
-        ACCEPTS_FORGED_DELIVERIES(86, trusting(Statement.Kind.DELIVERY)),
+        ACCEPTS_FORGED_MEMBERS(641, trusting(Statement.Kind.MEMBER)),
+        ACCEPTS_FORGED_DELIVERIES(32, trusting(Statement.Kind.DELIVERY)),
         ACCEPTS_ANY_NUMBER_OF_MESSAGES(
                 33, UnaryOperator.identity(), limits -> new OverlayParts(limits.withoutOrigins())),
         NEVER_FORGETS_INVENTED_NODES(
