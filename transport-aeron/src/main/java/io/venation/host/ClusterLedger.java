@@ -32,6 +32,7 @@ import io.venation.ledger.TransactionMap;
 import io.venation.metrics.Metric;
 import io.venation.metrics.Samples;
 import io.venation.node.Certificate;
+import io.venation.node.Host;
 import io.venation.node.Message;
 import io.venation.node.Signer;
 import io.venation.overlay.Member;
@@ -225,10 +226,9 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         clusters = new EpochClusters(
                 site, shared.channels, output, directory, thread, clock, self, () -> node, () -> store.force());
         final String lie = System.getProperty(LIE);
+        final Host voter = new VotingHost(consensusHost, directory, founding.network(), errors);
         consensus = new ConsensusClusters(
-                lie == null
-                        ? consensusHost
-                        : new LyingHost(consensusHost, clusters::others, () -> Files.exists(Path.of(lie))),
+                lie == null ? voter : new LyingHost(voter, clusters::others, () -> Files.exists(Path.of(lie))),
                 clusters,
                 () -> node,
                 Committee.TURN_LENGTH,
@@ -311,6 +311,11 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         try {
             state = host.state();
             consensusState = consensusHost.state();
+            if (consensusState == null && directory.hasVoted(founding.network())) {
+                throw new IOException(
+                        "this node has lost its votes, and could contradict them. Give it a new key: venation keys rotate"
+                                + directory.keys().option() + ". Then join again: venation node start --join LINE");
+            }
             store = MappedFrameStore.open(
                     directory.ledger().resolve("store"),
                     kernels,

@@ -60,6 +60,8 @@ public final class NodeDirectory {
     /** Beside the key, because the node must remember it if it loses the directory of the ledger. */
     private static final String JOINED_EPOCH = "keys/epoch";
 
+    private static final String VOTED = "keys/voted";
+
     private static final String FRAMES = "frames";
     private static final String EVIDENCE = "evidence";
     private static final String ADDRESS = "address";
@@ -368,6 +370,20 @@ public final class NodeDirectory {
     /** Records that this node is a member of an epoch, before it becomes one. */
     void joinedEpoch(final Epoch epoch) throws IOException {
         replace(JOINED_EPOCH + suffix, epoch.toBytes());
+    }
+
+    /** Returns whether this node has voted in a ledger with its present key. */
+    boolean hasVoted(final Digest ledger) throws IOException {
+        return Arrays.equals(read(VOTED + suffix), voter(ledger));
+    }
+
+    /** Records that this node votes. The record is beside the key, so that it survives if a user deletes the other files. */
+    void voted(final Digest ledger) throws IOException {
+        replace(VOTED + suffix, voter(ledger));
+    }
+
+    private byte[] voter(final Digest ledger) throws IOException {
+        return (ledger + " " + keys.key().id() + "\n").getBytes(StandardCharsets.US_ASCII);
     }
 
     /** Returns the durable state of the overlay, or null if there is none. */

@@ -154,6 +154,20 @@ final class StrangersLedgerTest {
         put(nodes.getFirst(), "four");
     }
 
+    @Test
+    void shouldNeedANewKeyAfterTheLossOfItsVotes() throws Exception {
+        final int port = launchFour(false);
+        put(nodes.getLast(), "one");
+        nodes.removeLast().close();
+        Files.delete(folder.resolve("d/consensus"));
+
+        final IOException refusal = assertThrows(IOException.class, () -> launch("d", port, null));
+        assertTrue(refusal.getMessage().contains("has lost its votes"), refusal.getMessage());
+
+        new KeyDirectory(NodeDirectory.keysIn(folder.resolve("d")), new char[0]).rotate();
+        put(launch("d", port, nodes.getFirst().invite(1_000)), "two");
+    }
+
     /** The fifth node replaces the liar, and has the proof too. */
     @Test
     void shouldProveThatAMemberLiesAndReplaceIt() throws Exception {
