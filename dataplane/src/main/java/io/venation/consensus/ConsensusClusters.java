@@ -263,10 +263,18 @@ public final class ConsensusClusters implements Clusters, Protocol {
     }
 
     @Override
+    public void onTwoStates(final Certificate one, final Certificate other) {
+        List.copyOf(members.values())
+                .forEach(member -> member.consensus.onAccusation(new Evidence.Contradiction(one, other)));
+    }
+
+    @Override
     public Digest liar(final byte[] proof, final Predicate<Certificate> signatures) {
         try {
             final Evidence parsed = Evidence.parse(proof);
-            return parsed.isAboutVotes() && parsed.isValid(signatures) ? parsed.liar() : null;
+            return (parsed.isAboutVotes() || parsed.isAboutStates()) && parsed.isValid(signatures)
+                    ? parsed.liar()
+                    : null;
         } catch (final IllegalArgumentException e) {
             return null;
         }

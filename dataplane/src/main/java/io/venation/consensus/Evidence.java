@@ -46,11 +46,16 @@ public sealed interface Evidence {
     }
 
     /**
-     * Returns whether the evidence contains a vote. Only such evidence excludes a member. An honest node can sign other contradictions if
+     * Returns whether the evidence contains a vote. Only votes and states exclude a member. An honest node can sign other contradictions if
      * a user starts a copy of its directory.
      */
     default boolean isAboutVotes() {
         return signatures().getFirst().statement().kind() == Statement.Kind.VOTE;
+    }
+
+    /** Returns whether the evidence contains states of a ledger. */
+    default boolean isAboutStates() {
+        return signatures().getFirst().statement().kind() == Statement.Kind.LEDGER;
     }
 
     /** Returns the encoded evidence, for a file. */
@@ -126,9 +131,11 @@ public sealed interface Evidence {
         @Override
         public String lie() {
             final long number = first.statement().slot().word0();
-            return first.statement().kind() == Statement.Kind.VOTE
-                    ? "two votes in round " + number
-                    : "two values of a statement that allows one";
+            return switch (first.statement().kind()) {
+                case VOTE -> "two votes in round " + number;
+                case LEDGER -> "two states at height " + number;
+                default -> "two values of a statement that allows one";
+            };
         }
 
         @Override

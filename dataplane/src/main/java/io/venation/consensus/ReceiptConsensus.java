@@ -14,6 +14,7 @@ import io.venation.node.Host;
 import io.venation.node.Message;
 import io.venation.node.Protocol;
 import io.venation.node.Signature;
+import io.venation.node.Statement;
 import io.venation.receipt.Digest;
 import java.util.List;
 import java.util.Set;
@@ -594,10 +595,13 @@ public class ReceiptConsensus implements Protocol {
         }
     }
 
-    private void onAccusation(final Evidence evidence) {
+    /** Checks evidence from anywhere. If it is new, sends it to the other members. */
+    void onAccusation(final Evidence evidence) {
+        final Statement signed = evidence.signatures().getFirst().statement();
+        final boolean isOfEpoch = signed.network().equals(scope.network()) && signed.epoch() == scope.epoch();
         if (committee.members().contains(evidence.liar())
                 && !detector.proven().contains(evidence.liar())
-                && evidence.isAboutVotes()
+                && (evidence.isAboutVotes() || evidence.isAboutStates() && isOfEpoch)
                 && evidence.isContradiction()) {
             checks.check(evidence.signatures(), () -> detector.add(evidence));
         }

@@ -50,6 +50,15 @@ public interface Clusters {
     default void onDifference(final LedgerState one, final LedgerState other) {}
 
     /**
+     * Reports a member that has signed two states, as in {@link LedgerProtocol.Listener#onTwoStates}. Only members that do not trust each
+     * other use this as evidence.
+     *
+     * @param one   of the states.
+     * @param other the other one.
+     */
+    default void onTwoStates(final Certificate one, final Certificate other) {}
+
+    /**
      * Reports a node that has submitted an entry which no honest node makes. This proves nothing to others.
      *
      * @param node    that has signed the entry.

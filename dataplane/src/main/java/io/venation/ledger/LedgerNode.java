@@ -97,12 +97,18 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
 
     /** Creates the machine of a member. Tests plant bugs here. */
     ReplicatedStateMachine machine(final EpochHistory history, final Epoch epoch, final StateMachine application) {
-        return new ReplicatedStateMachine(history, epoch, store, application, kernels, liarsOf(history));
+        return new ReplicatedStateMachine(history, epoch, store, application, kernels, liarsOf(history, epoch));
     }
 
-    /** Returns a function that checks evidence, for {@link #machine}. */
-    final Function<byte[], Digest> liarsOf(final EpochHistory history) {
-        return evidence -> clusters.liar(evidence, history::isSigned);
+    /**
+     * Returns a function that checks evidence, for {@link #machine}. Two states count only in their own epoch, and only if its members do not
+     * trust each other. In a cluster, a lost log can make an honest member sign two.
+     */
+    final Function<byte[], Digest> liarsOf(final EpochHistory history, final Epoch epoch) {
+        final Predicate<Statement> counts = signed -> signed.kind() != Statement.Kind.LEDGER
+                || epoch.trust() == Epoch.Trust.NOBODY && signed.epoch() == epoch.number();
+        return evidence ->
+                clusters.liar(evidence, signed -> counts.test(signed.statement()) && history.isSigned(signed));
     }
 
     /** Creates the object that changes the map without a majority. */
@@ -725,6 +731,9 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     @Override
     public void onEpoch(final EpochHistory history) {
         nextEpoch.clear();
+        accusations
+                .values()
+                .removeIf(evidence -> liarsOf(history, history.latest()).apply(evidence) == null);
         members.retain(epochs()); // after a recovery, the old members answer no more commands
         members.forgetFailures();
         client.onEpoch(history);
@@ -734,6 +743,11 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
                     startMembers();
                     begin();
                 });
+    }
+
+    @Override
+    public void onTwoStates(final Certificate one, final Certificate other) {
+        clusters.onTwoStates(one, other);
     }
 
     @Override

@@ -90,6 +90,14 @@ public final class LedgerProtocol implements Protocol {
          * @param other another one.
          */
         void onDifference(LedgerState one, LedgerState other);
+
+        /**
+         * Reports that a member has signed two states at one height.
+         *
+         * @param one   of the states, with the signature of that member.
+         * @param other the other one.
+         */
+        void onTwoStates(Certificate one, Certificate other);
     }
 
     private final Host host;
@@ -500,6 +508,7 @@ public final class LedgerProtocol implements Protocol {
         if (signers == null || !vote.state().isAfter(state())) {
             return;
         }
+        compare(vote.state(), new Certificate.Vote(from, vote.signature()));
         final Head head = votes.add(from, vote);
         if (signers.isCertified(certificate(head))) {
             accept(head);
@@ -507,6 +516,17 @@ public final class LedgerProtocol implements Protocol {
             final LedgerState other = votes.rivalOf(own.state());
             different = other == null ? List.of() : List.of(own.state(), other);
             differenceNs = host.nanoTime() + DIFFERENCE_NS;
+        }
+    }
+
+    /** Compares a valid signature with the earlier ones of the same member. */
+    private void compare(final LedgerState state, final Certificate.Vote signed) {
+        final Vote earlier = votes.rivalOf(state, signed.node());
+        if (earlier != null) {
+            listener.onTwoStates(
+                    certificate(new Head(
+                            earlier.state(), List.of(new Certificate.Vote(signed.node(), earlier.signature())))),
+                    certificate(new Head(state, List.of(signed))));
         }
     }
 
@@ -519,6 +539,7 @@ public final class LedgerProtocol implements Protocol {
             if (!(isKnown ? history : rival).isValid(head.state(), certificate(head))) {
                 ignore(from);
             } else if (isKnown) {
+                head.votes().forEach(signed -> compare(head.state(), signed));
                 accept(head);
             } else {
                 onRivalHead(from, head);

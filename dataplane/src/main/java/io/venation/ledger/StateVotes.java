@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -71,11 +72,22 @@ final class StateVotes {
 
     /** Returns another state that a member has signed at the same place of the log, or null. */
     LedgerState rivalOf(final LedgerState state) {
-        for (final Member member : members.values()) {
-            for (final LedgerState other : member.signatures.keySet()) {
-                if (other.height() == state.height() && other.epoch() == state.epoch() && !other.equals(state)) {
-                    return other;
-                }
+        return members.keySet().stream()
+                .map(node -> rivalOf(state, node))
+                .filter(Objects::nonNull)
+                .map(Vote::state)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the vote of a member for another state at the same place of the log, or null. */
+    Vote rivalOf(final LedgerState state, final Digest node) {
+        final Map<LedgerState, Signature> signatures =
+                members.containsKey(node) ? members.get(node).signatures : Map.of();
+        for (final Map.Entry<LedgerState, Signature> signed : signatures.entrySet()) {
+            final LedgerState other = signed.getKey();
+            if (other.height() == state.height() && other.epoch() == state.epoch() && !other.equals(state)) {
+                return new Vote(other, signed.getValue());
             }
         }
         return null;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.consensus.ConsensusMessage.Answered;
 import io.venation.ledger.Epoch;
+import io.venation.ledger.FalseStates;
 import io.venation.ledger.LedgerNode;
 import io.venation.ledger.LedgerState;
 import io.venation.ledger.OrderedMap;
@@ -30,6 +31,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -389,10 +391,51 @@ final class ConsensusClustersTest {
 
     /** If a user starts a copy of a node by mistake, both sign their addresses. This must not cost the node its membership. */
     @Test
-    void shouldAcceptOnlyEvidenceAboutVotes() {
+    void shouldAcceptNoEvidenceAboutAddresses() {
         start(1, EnumSet.noneOf(Fault.class));
         assertEquals(nodes.get(2), liar(Statement.Kind.VOTE));
         assertNull(liar(Statement.Kind.MEMBER));
+    }
+
+    @Test
+    void shouldProveTwoStatesAtAHeight() {
+        start(1, EnumSet.noneOf(Fault.class));
+        replaceMembers(nodes.subList(0, 4), Epoch.Trust.NOBODY, 1);
+        world.run(2_000);
+        signTwoStates(nodes.get(2));
+        for (final int index : List.of(0, 1, 3, 4)) {
+            assertEquals(Set.of(nodes.get(2)), node(index).lies().keySet());
+        }
+        assertEquals(
+                "two states at height 1000", stranger(1).evidence.getFirst().lie());
+    }
+
+    /** Such a member can be honest, and have lost its log. */
+    @Test
+    void shouldIgnoreTwoStatesOfMembersThatTrustEachOther() {
+        start(1, EnumSet.noneOf(Fault.class));
+        final List<Certificate> signed = Stream.of(nodes.get(0), nodes.get(1))
+                .map(root -> new LedgerState(1, 1, 1_000, root, root, 0)
+                        .statement(node(0).history().network()))
+                .map(state -> new Certificate(
+                        state, List.of(new Certificate.Vote(nodes.get(0), world.sign(nodes.get(0), state)))))
+                .toList();
+        final byte[] evidence = new Evidence.Contradiction(signed.getFirst(), signed.getLast()).toBytes();
+        node(0).accuse(nodes.get(0), evidence);
+        world.run(5_000);
+        replaceMembers(nodes.subList(0, 4), Epoch.Trust.NOBODY, 1);
+        node(1).accuse(nodes.get(0), evidence);
+        stranger(1).clusters().onTwoStates(signed.getFirst(), signed.getLast());
+        world.run(5_000);
+        assertEquals(Map.of(), node(1).lies());
+        assertEquals(List.of(), stranger(1).evidence);
+    }
+
+    private void signTwoStates(final Digest liar) {
+        for (final Digest root : nodes.subList(0, 2)) {
+            node(0).onMessage(liar, FalseStates.vote(world, liar, node(0).history(), 1_000, root));
+        }
+        world.run(5_000);
     }
 
     /** Returns the liar that the clusters find if a node signs two values. */

@@ -17,6 +17,8 @@ final class TwinsTest {
     private static final int SCHEDULE_COUNT = Integer.getInteger("venation.sim.schedules", 300);
     private static final long FIRST_SEED = Long.getLong("venation.sim.first", 0);
     private static final int LONGEST = 8;
+    /** Most schedules with two liars. */
+    private static final int FORK_LIMIT = 20_000;
 
     static ReceiptConsensus member(final Host host, final Committee committee, final BlockLog log) {
         return new ReceiptConsensus(host, committee, node -> true, log);
@@ -75,6 +77,31 @@ final class TwinsTest {
         });
         assertTrue(decidedCount.sum() > SCHEDULE_COUNT, "decided: " + decidedCount);
         assertTrue(provenCount.sum() > SCHEDULE_COUNT / 10, "proven: " + provenCount);
+    }
+
+    /** The leaders change, and the members give up turns between the branches. */
+    @Test
+    void shouldProveBothLiarsAfterEachFork() {
+        final long forkCount = LongStream.range(FIRST_SEED, FIRST_SEED + Math.min(SCHEDULE_COUNT, FORK_LIMIT))
+                .parallel()
+                .filter(seed -> {
+                    final SplittableRandom random = new SplittableRandom(seed);
+                    // Each side has one node of each liar, and an honest member. In some rounds, there is no cut.
+                    final int[] cuts = {0b11_1000, 0b11_0100, 0b10_1001, 0b10_0101, 0};
+                    final int[] options = random.ints(random.nextInt(4, 2 * LONGEST), 0, 4 * cuts.length)
+                            .map(option -> cuts[option / 4] * 4 + option % 4)
+                            .toArray();
+                    final TwinsSchedule schedule = new TwinsSchedule(
+                            options, seed, (int) (seed % 3) + 1, 2, TwinsSchedule.Wrong.NOTHING, TwinsTest::member);
+                    final List<Integer> counts = schedule.provenCounts();
+                    assertNull(schedule.failure(), () -> "seed=" + seed);
+                    assertTrue(
+                            !schedule.isForked() || counts.equals(List.of(2, 2)),
+                            () -> "seed=" + seed + " proven=" + counts);
+                    return schedule.isForked();
+                })
+                .count();
+        assertTrue(forkCount > 10, "forks: " + forkCount);
     }
 
     /** With f + 1 liars, each half of the honest members can be a quorum with them. Then f + 1 liars are proven, and nobody else. */

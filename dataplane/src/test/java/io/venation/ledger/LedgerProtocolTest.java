@@ -3,6 +3,7 @@ package io.venation.ledger;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.ledger.LedgerMessage.Head;
 import io.venation.ledger.LedgerMessage.Proof;
@@ -42,6 +43,7 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
     private final List<LedgerState> states = new ArrayList<>();
     private final List<Digest> splits = new ArrayList<>();
     private final List<List<LedgerState>> differences = new ArrayList<>();
+    private final List<List<Statement>> twiceSigned = new ArrayList<>();
     private final Deque<Runnable> signatures = new ArrayDeque<>();
     private final LedgerProtocol protocol = new LedgerProtocol(this, member.history(), () -> List.of(other.id), this);
     /** Signatures that are not checked yet, because the processors are busy. */
@@ -136,6 +138,12 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
         differences.add(List.of(one, another));
     }
 
+    @Override
+    public void onTwoStates(final Certificate one, final Certificate another) {
+        assertTrue(one.isValid() && another.isValid());
+        twiceSigned.add(List.of(one.statement(), another.statement()));
+    }
+
     private static LedgerState state(final long epoch, final long height) {
         return new LedgerState(epoch, epoch, height, new Digest(height, 0, 0, 0), new Digest(height, 1, 0, 0), height);
     }
@@ -206,6 +214,20 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
             passASecond();
         }
         assertEquals(1, differences.size());
+    }
+
+    /** The member sends a false state to this node, and the right one to the others. */
+    @Test
+    void shouldCompareTheSignaturesOfACertifiedStateWithEarlierOnes() {
+        protocol.onStart(null);
+        protocol.add(handOver());
+        final Statement right = state(2, 7).statement(network);
+        final LedgerState wrong = new LedgerState(2, 2, 7, network, network, 7);
+        protocol.onMessage(
+                other.id, vote(wrong, other.sign(wrong.statement(network)).signature()));
+        assertEquals(List.of(), twiceSigned);
+        protocol.onMessage(member.id, new Head(state(2, 7), List.of(member.sign(right), other.sign(right))));
+        assertEquals(List.of(List.of(wrong.statement(network), right)), twiceSigned);
     }
 
     @Test

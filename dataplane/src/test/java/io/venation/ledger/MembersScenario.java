@@ -160,7 +160,7 @@ class MembersScenario implements Scenario {
                 @Override
                 ReplicatedStateMachine machine(final EpochHistory history, final Epoch epoch, final StateMachine map) {
                     final ReplicatedStateMachine made = MembersScenario.this.machine(
-                            new Parts(history, epoch, store, map, kernels, liarsOf(history)));
+                            new Parts(history, epoch, store, map, kernels, liarsOf(history, epoch)));
                     machines.put(Map.entry(host.self(), epoch), made);
                     return made;
                 }
