@@ -203,13 +203,16 @@ public final class FrameJournal implements AutoCloseable {
     /** Cuts off all data after the last frame, forces the rest, and continues there. */
     private void resume(final JournalControl.Position end) throws IOException {
         final long next = end.sequence();
-        final long first = control.header().segmentOf(next);
+        final long own = control.header().segmentOf(next);
+        final boolean hasOwn = next == 0 || Files.exists(SegmentFiles.path(directory, own));
+        final long first = hasOwn ? own : control.header().segmentOf(next - 1); // the last segment can be full
         final Path path = SegmentFiles.path(directory, first);
         if (Files.exists(path)) {
             channel = StoreFiles.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
             segmentStart = first;
             segmentPath = path;
             channel.truncate(SegmentFiles.offset(next - first));
+            rewrite(Math.clamp(control.durable(), first, next), next); // the last writer may have failed to force them
             files.force(path, channel);
         }
         files.forceDirectory(directory);
@@ -325,6 +328,7 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     private void beginSegment() throws IOException {
+        control.requireInPlace(); // otherwise the next lines could cut off a segment of another journal
         synchronized (forceLock) {
             finishSegment();
             final SegmentHeader next = control.header().at(chain.length(), Digest.read(head, 0));

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Describes frames that a journal has never received, because its source no longer had them. Without this record, a reader
@@ -25,7 +26,7 @@ public record JournalGap(long first, long end, Digest chainHead) {
     static final String PREFIX = "gap-";
 
     private static Path path(final Path directory, final long first) {
-        return directory.resolve(PREFIX + "%016d".formatted(first));
+        return directory.resolve(PREFIX + String.format(Locale.ROOT, "%016d", first));
     }
 
     /** Records a gap durably. The header is that of the segment after it, with the chain head before the gap. */

@@ -154,6 +154,7 @@ public final class JournalRepair implements AutoCloseable {
         reader.reopen();
         final long first = control.header().segmentOf(sequence);
         if (segment != first) {
+            dropForeignHeader();
             begin(first);
         }
         final boolean lacksHeader = reader.segmentHeader(first) == null;
@@ -194,6 +195,16 @@ public final class JournalRepair implements AutoCloseable {
                                 == control.header().segmentOf(reported)
                 ? unproven.next
                 : reported;
+    }
+
+    /** Removes a header with the chain head of the other site, unless the receipts prove it. No later repair would doubt it. */
+    private void dropForeignHeader() throws IOException {
+        if (segment != NO_SEGMENT && hasNewHeader && hasForeignHead && reader.hasSegment(segment)) {
+            reader.reopen();
+            if (!isChained(segment)) {
+                discard();
+            }
+        }
     }
 
     private void request(final long sequence) {
@@ -424,6 +435,6 @@ public final class JournalRepair implements AutoCloseable {
     /** Closes the files. */
     @Override
     public void close() {
-        CloseHelper.quietClose(reader);
+        CloseHelper.quietCloseAll(this::dropForeignHeader, reader);
     }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /** Names the files of the segments of a journal, and locates frames in them. */
@@ -16,7 +17,7 @@ public final class SegmentFiles {
     private SegmentFiles() {}
 
     static Path path(final Path directory, final long firstSequence) {
-        return directory.resolve(PREFIX + "%016d".formatted(firstSequence));
+        return directory.resolve(PREFIX + String.format(Locale.ROOT, "%016d", firstSequence));
     }
 
     /**
@@ -27,7 +28,7 @@ public final class SegmentFiles {
      * @return the path. The file need not exist.
      */
     public static Path headsPath(final Path directory, final long firstSequence) {
-        return directory.resolve(HEADS_PREFIX + "%016d".formatted(firstSequence));
+        return directory.resolve(HEADS_PREFIX + String.format(Locale.ROOT, "%016d", firstSequence));
     }
 
     /** Deletes the files for signatures of all segments before a sequence. */

@@ -27,7 +27,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
@@ -608,5 +610,50 @@ class FrameJournalTest {
                 FrameJournal.create(directory(), large, frames.kernels, SystemEpochClock.INSTANCE, false)) {
             Allocation.assertNone(() -> journal.append(frames.seal(journal.next(), 1, 0), SealedFrameLayout.LENGTH, 1));
         }
+    }
+
+    @Test
+    void shouldForceAFullLastSegmentOfAKilledWriter() throws Exception {
+        final FrameJournal killed = create();
+        frames.append(killed, NumberedFrames.SEGMENT_FRAMES);
+        killed.abandon();
+        final List<Path> forced = new ArrayList<>();
+        final StoreFiles files = new StoreFiles() {
+            @Override
+            public void force(final Path path, final FileChannel channel) {
+                forced.add(path);
+            }
+        };
+        try (FrameJournal journal =
+                FrameJournal.open(directory(), frames.kernels, SystemEpochClock.INSTANCE, false, files)) {
+            assertTrue(forced.contains(SegmentFiles.path(directory(), 0)));
+            frames.append(journal, 1);
+        }
+        frames.check(directory(), 0, NumberedFrames.SEGMENT_FRAMES + 1);
+    }
+
+    /** Linux then treats the pages as clean, so another force would write nothing. */
+    @Test
+    void shouldWriteFramesAgainIfTheLastWriterHasFailedToForceThem() throws Exception {
+        final PowerLoss files = new PowerLoss(Files.createDirectories(directory()));
+        final FrameJournal failed = create(files);
+        frames.append(failed, 3);
+        files.failAt(0);
+        assertThrows(IOException.class, failed::close);
+        Files.setLastModifiedTime(SegmentFiles.path(directory(), 0), FileTime.fromMillis(1_000));
+        open(false).close();
+        assertTrue(SegmentFiles.modifiedMs(directory(), 0) > 1_000);
+    }
+
+    @Test
+    void shouldNameItsFilesAlikeInEveryLocale() throws Exception {
+        final Locale before = Locale.getDefault(Locale.Category.FORMAT);
+        Locale.setDefault(Locale.Category.FORMAT, Locale.forLanguageTag("ar-EG-u-nu-arab"));
+        try (FrameJournal journal = create()) {
+            frames.append(journal, 3);
+        } finally {
+            Locale.setDefault(Locale.Category.FORMAT, before);
+        }
+        assertArrayEquals(new long[] {0}, SegmentFiles.list(directory()));
     }
 }

@@ -301,4 +301,20 @@ final class JournalRepairTest {
             assertNotEquals(0, repair.find(3));
         }
     }
+
+    @Test
+    void shouldNotKeepTheHeaderOfASiteThatLeaves() throws Exception {
+        final long first = 2 * NumberedFrames.SEGMENT_FRAMES;
+        damage(2, 40);
+        try (JournalControl control = JournalControl.open(damaged);
+                JournalRepair hostile = new JournalRepair(damaged, control, frames.kernels)) {
+            new Retention(3 * SegmentFiles.offset(NumberedFrames.SEGMENT_FRAMES), Long.MAX_VALUE)
+                    .apply(damaged, control, System.currentTimeMillis(), 0);
+            assertEquals(
+                    JournalRepair.Result.PENDING,
+                    hostile.replace(first, frames.seal(first, 1, 0), new Digest(1, 2, 3, 4)));
+        }
+        repair(first);
+        assertRepaired();
+    }
 }

@@ -18,6 +18,7 @@ import java.nio.file.attribute.UserPrincipal;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -55,7 +56,7 @@ public final class ProcessDirectory implements AutoCloseable {
         private static String prefix(final ProcessHandle self) {
             final long startMs =
                     self.info().startInstant().orElse(Instant.EPOCH).toEpochMilli();
-            return "venation-%d-%013d-".formatted(self.pid(), startMs);
+            return String.format(Locale.ROOT, "venation-%d-%013d-", self.pid(), startMs);
         }
     }
 
