@@ -99,6 +99,9 @@ public final class FrameRing {
         if (closed) {
             return ResultCode.CLOSED;
         }
+        if (claim.count() > 0) {
+            throw new IllegalStateException("the batch is open on another ring: count=" + claim.count());
+        }
         claim.begin(this);
         while (claim.count() < count) {
             final int messageIndex = ring.tryClaim(FRAME_TYPE_ID, CLAIM_LENGTH);

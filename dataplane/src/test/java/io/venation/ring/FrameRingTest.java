@@ -299,4 +299,10 @@ class FrameRingTest {
             OffHeap.putU64(claim.address(i), firstNumber + i);
         }
     }
+
+    @Test
+    void shouldRefuseABatchThatIsOpenOnAnotherRing() {
+        assertEquals(2, new FrameRing(FrameRing.MIN_CAPACITY).tryClaim(claim, 2));
+        assertThrows(IllegalStateException.class, () -> ring.tryClaim(claim, 2));
+    }
 }

@@ -174,7 +174,7 @@ public final class FrameImage {
         if (assembler != null) {
             assemble();
             final int first = run.index;
-            final int end = Math.min(run.count, run.index + limit);
+            final int end = first + Math.min(run.count - first, limit);
             run.index = end;
             deliverBlocks(first, end);
             if (run.index == run.count) {
@@ -183,14 +183,14 @@ public final class FrameImage {
         } else if (isAhead()) {
             if (takeAhead()) {
                 final int first = run.index;
-                final int end = Math.min(run.count, first + limit);
+                final int end = first + Math.min(run.count - first, limit);
                 run.index = end;
                 deliverBlocks(first, end);
                 giveBack();
             }
         } else if (!image.isClosed() && run.contains(image.position() + STRIDE)) {
             final int first = run.indexOf(image.position() + STRIDE);
-            final int end = Math.min(run.count, first + limit);
+            final int end = first + Math.min(run.count - first, limit);
             deliverBlocks(first, end);
             image.position(image.position() + (long) (end - first) * STRIDE);
         } else if (image.blockPoll(onBlock, Math.min(BATCH_LIMIT, limit) * STRIDE) == 0) {
@@ -255,6 +255,9 @@ public final class FrameImage {
 
     /** Moves the stream position past the delivered frames. Frees the run if all its frames are delivered. */
     private void giveBack() {
+        if (ahead.isEmpty()) { // the handler has closed the stream
+            return;
+        }
         image.position(run.position + (long) (run.index - 1) * STRIDE);
         if (run.isHandedOut()) {
             run = inlineRun;
@@ -513,7 +516,7 @@ public final class FrameImage {
     /** Delivers the run one by one. Returns false if the handler or the limit ends the delivery. */
     private boolean pollRun() {
         try {
-            while (run.index < run.count && handledCount < handledLimit) {
+            while (run.index < run.count && handledCount < handledLimit && (assembler != null || !image.isClosed())) {
                 final Action action = deliver(run.index, position(run.index++));
                 if (action == Action.ABORT) {
                     run.index--;

@@ -45,6 +45,9 @@ public final class FramePublication implements AutoCloseable {
     private final SealPool pool;
 
     private FrameBatch open;
+    /** The {@link #endPosition} at the close, or 0. */
+    private volatile long closedPosition;
+
     private boolean isSealed;
     private int sentCount;
     private long openedNs;
@@ -458,6 +461,11 @@ public final class FramePublication implements AutoCloseable {
         return counters;
     }
 
+    /** Returns the position that the readers must reach, also after {@link #close}; 0 if there are no readers. */
+    long endPosition() {
+        return isConnected() ? position() : closedPosition;
+    }
+
     /** Aborts an open claim and waits until all committed frames are published. */
     void endClaims() {
         if (open != null) {
@@ -475,6 +483,7 @@ public final class FramePublication implements AutoCloseable {
         try {
             endClaims();
         } finally {
+            closedPosition = endPosition();
             publication.close();
             CloseHelper.close(pool);
             counters.close();

@@ -128,7 +128,7 @@ public final class LatticePlane implements AutoCloseable {
                     context.nanoClock(),
                     new PublicationCounters(aeron, stream),
                     sealPool(publication));
-            publications.removeIf(FramePublication::isClosed);
+            publications.removeIf(old -> old.isClosed() && isDrained(old));
             publications.add(frames);
             return frames;
         } catch (final RuntimeException e) {
@@ -274,22 +274,26 @@ public final class LatticePlane implements AutoCloseable {
                 context.errorHandler().onError(t);
             }
         }
+        awaitDrained();
+        CloseHelper.quietCloseAll(publications);
+        EmbeddedDriver.closeClient(aeron);
+        CloseHelper.quietClose(driver);
+    }
+
+    private void awaitDrained() {
         final long deadlineNs = System.nanoTime() + context.closeTimeoutNs();
         for (final FramePublication publication : publications) {
             while (!isDrained(publication) && System.nanoTime() - deadlineNs < 0) {
                 LockSupport.parkNanos(DRAIN_PAUSE_NS);
             }
         }
-        CloseHelper.quietCloseAll(publications);
-        EmbeddedDriver.closeClient(aeron);
-        CloseHelper.quietClose(driver);
     }
 
     private boolean isDrained(final FramePublication publication) {
-        if (!publication.isConnected()) {
+        final long position = publication.endPosition();
+        if (position <= 0 || aeron.isClosed()) {
             return true;
         }
-        final long position = publication.position();
         final boolean[] isDrained = {true};
         aeron.countersReader().forEach((counterId, typeId, keyBuffer, label) -> {
             final boolean isReader = typeId == AeronCounters.DRIVER_SUBSCRIBER_POSITION_TYPE_ID

@@ -386,4 +386,17 @@ final class FrameSubscriptionTest {
                 assertThrows(IllegalArgumentException.class, () -> poll(Way.EACH, 0))
                         .getMessage());
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {TestStream.WHOLE, TestStream.FRAGMENTING})
+    void shouldTakeTheRestOfARunWithoutALimit(final String channel) throws Exception {
+        open(channel);
+        for (int i = 0; i < 3; i++) {
+            offer(TestStream.sealed(i, i));
+        }
+        recorder.answer = () -> Action.BREAK;
+        assertEquals(1, poll(Way.CONTROLLED, 10));
+        assertEquals(2, poll(Way.BLOCK, Integer.MAX_VALUE));
+        assertEquals(List.of("frame 0", "frame 1", "frame 2"), recorder.take());
+    }
 }

@@ -28,7 +28,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
@@ -532,6 +534,36 @@ final class LatticePlaneTest {
             claim.commit();
             stream.plane.close();
             assertTrue(publication.isClosed());
+        }
+    }
+
+    /** A try statement closes the publication before its plane. */
+    @Test
+    void shouldWaitForTheReadersOfAClosedPublication() throws Exception {
+        final String directory = folder.resolve("driver").toString();
+        try (MediaDriver _ = MediaDriver.launch(new MediaDriver.Context()
+                        .aeronDirectoryName(directory)
+                        .threadingMode(ThreadingMode.SHARED)
+                        .dirDeleteOnShutdown(true));
+                LatticePlane reading = LatticePlane.connect(new PlaneContext().aeronDirectoryName(directory))) {
+            final FrameSubscription subscription = reading.addSubscription("aeron:ipc", 1);
+            final LatticePlane writing = LatticePlane.connect(new PlaneContext()
+                    .aeronDirectoryName(directory)
+                    .termLength(TestStream.TERM_LENGTH)
+                    .closeTimeoutNs(TimeUnit.MINUTES.toNanos(1)));
+            final FramePublication publication = writing.addPublication("aeron:ipc", 1);
+            Turns.until(publication::isConnected);
+            final FrameClaim claim = new FrameClaim();
+            publication.tryClaim(claim);
+            claim.commit();
+            publication.close();
+            final Thread closer = Thread.ofPlatform().start(writing::close);
+            Turns.until(() -> !closer.isAlive()
+                    || Stream.of(closer.getStackTrace()).anyMatch(call -> "awaitDrained".equals(call.getMethodName()))
+                            && closer.getState() == Thread.State.TIMED_WAITING);
+            assertTrue(closer.isAlive(), "closed before the frame was read");
+            Turns.until(() -> subscription.poll(new Recorder().each, 1) == 1);
+            closer.join();
         }
     }
 }

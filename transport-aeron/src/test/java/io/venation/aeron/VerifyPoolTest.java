@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -171,5 +172,26 @@ final class VerifyPoolTest {
                 "workerCount=0: must be ≥ 1",
                 assertThrows(IllegalArgumentException.class, () -> new VerifyPool(0))
                         .getMessage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldEndThePollIfTheHandlerCloses(final int lastCount) throws Exception {
+        try (TestStream stream = new TestStream(new PlaneContext().verifyWorkers(1))) {
+            final FrameSubscription subscription = stream.subscribe(TestStream.WHOLE);
+            final FramePublication publication = stream.publish(TestStream.WHOLE);
+            final FrameBatch batch = new FrameBatch();
+            final Recorder recorder = new Recorder();
+            for (int i = 0; i <= 8; i++) {
+                if (i == 8) { // the workers have used each of their runs
+                    recorder.afterwards = subscription::close;
+                }
+                publication.tryClaim(batch, i == 8 ? lastCount : 1);
+                batch.commit();
+                Turns.until(() -> subscription.poll(recorder.each, 64) > 0);
+            }
+            assertEquals(9, recorder.events.size());
+        }
     }
 }
