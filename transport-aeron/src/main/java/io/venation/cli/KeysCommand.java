@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
@@ -76,6 +77,9 @@ public final class KeysCommand implements VenationCommand {
     }
 
     KeyDirectory open() throws IOException {
+        if (hasNewPassword && spec.commandLine().getParseResult().hasSubcommand()) {
+            throw new ParameterException(spec.commandLine(), "--new-password: run it without another command");
+        }
         return password.open(console(), directory);
     }
 

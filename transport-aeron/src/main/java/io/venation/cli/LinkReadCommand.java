@@ -60,6 +60,9 @@ final class LinkReadCommand extends StorageCommand {
                     throw failure(reader, count);
                 }
                 pauseNs = count > 0 ? SHORTEST_PAUSE_NS : Math.min(LONGEST_PAUSE_NS, 2 * pauseNs);
+                if (pauseNs == LONGEST_PAUSE_NS) {
+                    reader.control().requireInPlace();
+                }
                 if (count == 0) {
                     Interruption.pause(pauseNs);
                 }

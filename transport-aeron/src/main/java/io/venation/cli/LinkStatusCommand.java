@@ -50,6 +50,7 @@ final class LinkStatusCommand extends StorageCommand {
         Interruption.defer();
         try (JournalControl control = JournalControl.open(directory)) {
             do {
+                control.requireInPlace();
                 print(control);
             } while (watches && Interruption.pause(INTERVAL_NS));
         }

@@ -83,6 +83,8 @@ final class LinkWriteCommand extends StorageCommand {
             AgentRunner.startOnThread(commit, Thread.ofPlatform().daemon().factory());
             copy(writer);
             awaitAcknowledged(writer);
+            writer.control().requireInPlace();
+            next = writer.control().written(); // also without input
         }
         if (json()) {
             final Map<String, Object> fields = new LinkedHashMap<>();
@@ -118,8 +120,11 @@ final class LinkWriteCommand extends StorageCommand {
         }
     }
 
-    private void offer(final LinkWriter writer, final UnsafeBuffer buffer, final int length) {
+    private void offer(final LinkWriter writer, final UnsafeBuffer buffer, final int length) throws IOException {
         long sequence = writer.offer(buffer, 0, length);
+        if (sequence < 0 || writer.commit().failure() != null) {
+            writer.control().requireInPlace();
+        }
         if (sequence < 0) {
             console()
                     .error(directory

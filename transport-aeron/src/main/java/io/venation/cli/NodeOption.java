@@ -23,12 +23,17 @@ class NodeOption {
     @Mixin
     private PasswordOption password;
 
+    private NodeDirectory directory;
+
     Path path() {
         return path;
     }
 
     /** Returns the directory. Makes the key of the node on first use. */
     NodeDirectory directory() throws IOException {
-        return new NodeDirectory(path, password.open(Console.of(spec), NodeDirectory.keysIn(path)));
+        if (directory == null) { // a pipe or a person gives the password only once
+            directory = new NodeDirectory(path, password.open(Console.of(spec), NodeDirectory.keysIn(path)));
+        }
+        return directory;
     }
 }

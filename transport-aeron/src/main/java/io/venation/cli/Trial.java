@@ -331,7 +331,7 @@ abstract class Trial implements AutoCloseable {
     public void close() {
         network.close();
         nodes.forEach(TriedNode::close);
-        if (isDeletedOnClose) {
+        if (isDeletedOnClose || Interruption.isRequested()) {
             nodes.forEach(node -> IoUtil.delete(
                     directory.resolve(String.valueOf(node.number())).toFile(), true));
             directory.toFile().delete(); // fails if it contains proofs

@@ -121,8 +121,9 @@ final class TriedNode implements AutoCloseable {
         startCount++;
         Files.createDirectories(path);
         startOffset = Files.exists(log()) ? errors().length() : 0;
-        process = new ProcessBuilder(command)
-                .redirectOutput(messages(startCount).toFile())
+        final ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().remove(PasswordOption.PASSWORD_VARIABLE); // these keys have none
+        process = builder.redirectOutput(messages(startCount).toFile())
                 .redirectError(ProcessBuilder.Redirect.appendTo(log().toFile()))
                 .start();
         try (var input = process.outputWriter()) {

@@ -5,6 +5,7 @@ import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalCommit;
+import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
@@ -95,6 +96,11 @@ public final class LinkWriter implements AutoCloseable {
             }
         }
         return FrameJournal.open(directory, kernels, SystemEpochClock.INSTANCE, false);
+    }
+
+    /** Returns the positions of the journal. */
+    public JournalControl control() {
+        return journal.control();
     }
 
     /**

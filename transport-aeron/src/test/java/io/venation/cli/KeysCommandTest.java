@@ -164,4 +164,11 @@ class KeysCommandTest {
                 folder.resolve("b").toString());
         assertEquals("node " + id + "\n", run.out(), run::toString);
     }
+
+    @Test
+    void shouldNotIgnoreANewPassword() throws IOException {
+        final String id = id("a");
+        assertEquals(2, keys("a", "--new-password", "rotate").exitCode());
+        assertEquals(id, id("a"));
+    }
 }

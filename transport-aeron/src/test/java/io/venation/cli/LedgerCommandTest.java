@@ -216,7 +216,8 @@ final class LedgerCommandTest {
         assertTrue(proposal.err().contains("nothing has changed yet. 2 more members must sign"), proposal::toString);
         awaitProposal("b", true);
         assertFails("nothing was signed", ledger("b", "members", "--approve"));
-        final CommandRun withdrawal = ledger("a", "members", addresses[0], addresses[1], addresses[2], addresses[3]);
+        final CommandRun withdrawal =
+                ledger("a", "members", addresses[3], addresses[2], addresses[1], addresses[0]); // in any order
         assertTrue(withdrawal.err().contains("no longer signs another change"), withdrawal::toString);
         awaitProposal("b", false);
         assertFails("no change waits for the signature of this node", ledger("b", "members", "--approve"));
@@ -350,5 +351,22 @@ final class LedgerCommandTest {
         return run.exitCode() == 0
                 ? ((List<?>) JSON.std.mapFrom(run.out()).get("members")).size()
                 : 0; // it may still start
+    }
+
+    @Test
+    void shouldReadThePasswordOnce() throws Exception {
+        launch("a", address(), true);
+        new KeyDirectory(NodeDirectory.keysIn(path("a")), new char[0]).changePassword("open sesame".toCharArray());
+        output(Forked.withInput(
+                "open sesame\n".getBytes(UTF_8),
+                "ledger",
+                "put",
+                "k",
+                "v",
+                "--if-absent",
+                "--password-file",
+                "/dev/stdin",
+                "--dir",
+                path("a") + ""));
     }
 }

@@ -26,6 +26,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -324,5 +325,36 @@ final class LinkCommandTest {
         words[0] = "link";
         System.arraycopy(args, 0, words, 1, args.length);
         return Forked.start(List.of(), Map.of(), words);
+    }
+
+    @Test
+    void shouldNotWriteToADeletedJournal() throws Exception {
+        try (Forked write = start("write", journal())) {
+            final OutputStream input = write.process().getOutputStream();
+            input.write('a');
+            input.flush();
+            write.waitFor(() -> link("read", journal()).out().equals("a"));
+            IoUtil.delete(Path.of(journal()).toFile(), false);
+            input.write('b');
+            input.close();
+            assertFails(1, "was deleted or replaced", write.outcome());
+        }
+    }
+
+    @Test
+    void shouldNotFollowADeletedJournal() throws Exception {
+        assertEquals(0, linkWithInput(bytes(20), "write", journal()).exitCode());
+        try (Forked read = start("read", journal(), "--follow")) {
+            read.waitFor(() -> read.out().length() == 20);
+            IoUtil.delete(Path.of(journal()).toFile(), false);
+            assertFails(1, "was deleted or replaced", read.outcome());
+        }
+    }
+
+    @Test
+    void shouldReportTheNextSequenceWithoutInput() throws Exception {
+        assertEquals(0, linkWithInput(bytes(20), "write", journal()).exitCode());
+        assertEquals(
+                1, JSON.std.mapFrom(link("write", journal(), "--json").out()).get("next"));
     }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -312,5 +313,25 @@ final class TryCommandTest {
         assertEquals(true, result.get("ok"), run::toString);
         assertTrue((int) result.get("messages") > 0, run::toString);
         assertTrue(SECONDS < 1_200 || (int) result.get("faults") >= 300, run::toString);
+    }
+
+    /** The password is for the keys of the user, not for those of the trial. */
+    @Test
+    void shouldIgnoreAPasswordAndDeleteTheNodesAfterASignal() throws Exception {
+        final Map<String, String> environment = Map.of(PasswordOption.PASSWORD_VARIABLE, "open sesame");
+        try (Forked run = Forked.start(List.of(), environment, "try", "nodes", "--nodes", "2", "--port", "0");
+                Writer input = run.process().outputWriter()) {
+            input.write("tell x\n");
+            input.flush();
+            run.waitFor(() -> run.out().endsWith("x.proof\n"));
+            final Path proof = Path.of(run.out()
+                    .substring(run.out().indexOf("proof: ") + "proof: ".length())
+                    .strip());
+            run.interrupt();
+            try (Stream<Path> files = Files.list(proof.getParent())) {
+                assertEquals(List.of(proof), files.toList());
+            }
+            IoUtil.delete(proof.getParent().toFile(), false);
+        }
     }
 }
