@@ -248,6 +248,8 @@ public final class BenchLedgerCommand implements VenationCommand {
                 pause.behindS(),
                 String.format(Locale.ROOT, "%.1f s", pause.behindS()));
         ledger.withReceipts(true);
+        final double lyingS = faults.letLeaderLie();
+        row("leader lies, longest time until a receipt", "s", lyingS, String.format(Locale.ROOT, "%.1f s", lyingS));
         final double killedS = faults.killLeader();
         row("leader killed, until the next receipt", "s", killedS, String.format(Locale.ROOT, "%.1f s", killedS));
     }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Pauses and kills members that do not trust each other, while a client submits commands. One thread. */
+/** Pauses and kills members that do not trust each other, and lets them lie, while a client submits commands. One thread. */
 final class StrangerFaults {
     /**
      * Describes the pause of a member.
@@ -13,6 +13,8 @@ final class StrangerFaults {
      * @param behindS seconds until the member was up to date again.
      */
     record Pause(double rate, double behindS) {}
+
+    private static final int PROVEN_COUNT = 10;
 
     private final VenationLedger ledger;
     private final LedgerLoad load;
@@ -42,14 +44,31 @@ final class StrangerFaults {
         return new Pause(during / before, behindMs / 1e3);
     }
 
-    /** Kills the leader. Returns the seconds until the next answer. If this process leads, waits for the end of its turn. */
+    /** Lets the leader lie until this node has evidence against it, and for ten more commands. Returns the longest time of a command in s. */
+    double letLeaderLie() throws IOException, InterruptedException {
+        final int leader = otherLeader();
+        ledger.lie(leader, true);
+        double longestMs = 0;
+        for (int count = 0; count < PROVEN_COUNT; count += ledger.isProven(leader) ? 1 : 0) {
+            longestMs = Math.max(longestMs, load.write(ledger));
+        }
+        ledger.lie(leader, false);
+        return longestMs / 1e3;
+    }
+
+    /** Kills the leader. Returns the seconds until the next answer. */
     double killLeader() throws InterruptedException {
+        ledger.processes().kill(otherLeader());
+        return load.write(ledger) / 1e3;
+    }
+
+    /** Returns the leader. If this process leads, waits for the end of its turn. */
+    private int otherLeader() throws InterruptedException {
         int leader;
         do {
             load.run(ledger, 1, 1, null);
             leader = ledger.leader();
         } while (leader == ledger.processes().count());
-        ledger.processes().kill(leader);
-        return load.write(ledger) / 1e3;
+        return leader;
     }
 }

@@ -1,5 +1,6 @@
 package io.venation.bench;
 
+import java.nio.file.Files;
 import io.venation.cli.Interruption;
 import io.venation.host.Invitation;
 import io.venation.host.NodeClient;
@@ -38,6 +39,8 @@ final class VenationLedger implements MeasuredLedger {
     private static final int PROCESS_COUNT = 3;
     private static final String CLIENT_HOST = "127.0.0.100";
     private static final long POLL_MS = 5;
+    /** Ends the name of a file beside the directory of a member. The member lies while it exists. */
+    private static final String LIE = ".lie";
     private static final long INVITATION_MS = TimeUnit.HOURS.toMillis(1);
 
     /** Has no state, and the result of each command is empty. */
@@ -139,6 +142,9 @@ final class VenationLedger implements MeasuredLedger {
      * @throws IOException if the node cannot start.
      */
     public static void main(final String[] args) throws IOException {
+        if (Epoch.Trust.valueOf(args[3]) == Epoch.Trust.NOBODY) {
+            System.setProperty("io.venation.lie", args[0] + LIE); // see ClusterLedger
+        }
         final BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
         try (VenationNode node = node(Path.of(args[0]), args[1], input.readLine(), Boolean.parseBoolean(args[2]))) {
             System.out.println(node.id() + " " + node.invite(INVITATION_MS).line());
@@ -190,6 +196,21 @@ final class VenationLedger implements MeasuredLedger {
             Interruption.require();
             Thread.sleep(POLL_MS);
         }
+    }
+
+    /** Lets a member that trusts nobody send each peer something else, or ends this. */
+    void lie(final int member, final boolean lies) throws IOException {
+        final Path file = folder.resolve("member-" + member + LIE);
+        if (lies) {
+            Files.createFile(file);
+        } else {
+            Files.delete(file);
+        }
+    }
+
+    /** Returns whether this node has evidence against a member. */
+    boolean isProven(final int member) {
+        return node.ledger().lies().containsKey(ids.get(member).digest());
     }
 
     MemberProcesses processes() {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Contains the two longest cases of {@link BenchCommandTest}. As a class of their own, they run at the same time as the others. */
 final class BenchLedgerTest {
     @ParameterizedTest
-    @CsvSource({"--entries 100 --hand-overs 1, 13", "--trust nobody --pause 1, 7"})
+    @CsvSource({"--entries 100 --hand-overs 1, 13", "--trust nobody --pause 1, 8"})
     void shouldPrintRows(final String options, final int rowCount) throws IOException, InterruptedException {
         final String command = "bench ledger --seconds 1 --warm-up 0 --rounds 1 --json " + options;
         final List<Object> rows = JSON.std.listFrom(BenchCommandTest.output(command.split(" ")));
