@@ -65,6 +65,8 @@ final class EpochClusters implements Clusters {
 
     /** The lock of this map excludes all other changes of the members. */
     private final Map<Epoch, Running> running = new ConcurrentHashMap<>();
+    /** By log: when its deletion has failed. The lock of {@link #running} protects it. */
+    private final Map<File, Long> failedNs = new HashMap<>();
 
     /** See {@link #invalidMessages}. */
     private final Map<Digest, String> invalid = new ConcurrentHashMap<>();
@@ -246,8 +248,19 @@ final class EpochClusters implements Clusters {
                         || number == last.number()
                                 && EpochMember.attempt(log) < last.attempt(); // it can no longer begin
                 if (!isClosed && isOver && !kept.contains(log) && !history.hasLostCommands(number)) {
-                    EpochMember.deleteLog(site, log);
+                    deleteLog(log);
                 }
+            }
+        }
+    }
+
+    /** A failure can take seconds, in which no member can start. So the next attempt waits for a minute. */
+    private void deleteLog(final File log) {
+        failedNs.values().removeIf(timeNs -> clock.nanoTime() - timeNs > TimeUnit.MINUTES.toNanos(1));
+        if (!failedNs.containsKey(log)) {
+            EpochMember.deleteLog(site, log);
+            if (log.exists()) {
+                failedNs.put(log, clock.nanoTime());
             }
         }
     }

@@ -39,6 +39,9 @@ final class FirstStart {
         if (directory.hasOldNetwork() && context.invitation == null) {
             throw new IOException(directory.path() + NEW_KEY);
         }
+        if (directory.hasOldNetwork()) {
+            directory.forgetInvitations();
+        }
         final Founding founding;
         if (context.invitation == null || context.invitation.isForGuests()) {
             founding = Founding.by(directory.keys().key().id().digest());
@@ -64,7 +67,8 @@ final class FirstStart {
         final IOException refusal =
                 new IOException(directory.path() + " contains a node that already belongs to a network. Start it"
                         + " without --join, or choose another directory for a new node");
-        if (context.invitation.isForGuests()
+        if (directory.entry() != null
+                || context.invitation.isForGuests()
                 || context.invitation.node().equals(directory.keys().key().id())) {
             throw refusal;
         }
@@ -79,7 +83,7 @@ final class FirstStart {
                 state == null
                         ? Overlay.stateOf(List.of(inviter(context)))
                         : Overlay.stateWith(state, inviter(context)));
-        directory.joinedWith(context.invitation);
+        directory.joinedAgainWith(context.invitation);
     }
 
     private static Member inviter(final NodeContext context) {

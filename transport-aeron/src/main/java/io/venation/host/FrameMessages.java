@@ -39,7 +39,7 @@ import org.agrona.DirectBuffer;
 
 /** Decodes the messages of nodes and users about the store of the network, and answers them. Thread-safe. A test plants a bug in a subclass. */
 class FrameMessages {
-    /** Most answers to puts that wait for one connection. An honest user has at most half as many puts. */
+    /** Most answers that wait for one connection. An honest user has at most half as many puts. */
     static final int UNSENT_LIMIT = 2 * OfferedFrames.LIMIT;
 
     /** Most frames that are on their way to one user. */
@@ -92,7 +92,7 @@ class FrameMessages {
         }
     }
 
-    /** By connection: the number of answers to puts that are not sent yet. */
+    /** By connection: the number of answers that are not sent yet. */
     private final Map<MessageOutput, Integer> unsentCounts = new ConcurrentHashMap<>();
 
     private final NetworkStore store;
@@ -310,17 +310,22 @@ class FrameMessages {
         return bytes.array();
     }
 
-    private static void send(final MessageOutput output, final DiskUsage usage) {
+    private void send(final MessageOutput output, final DiskUsage usage) {
+        if (unsentCounts.getOrDefault(output, 0) >= UNSENT_LIMIT) {
+            return;
+        }
         final byte[] frames = bytes(usage.frameCounts());
         final byte[] reads = bytes(usage.readCounts());
-        Thread.startVirtualThread(() -> Requests.send(
+        sendLater(
                 output,
-                (to, header) -> new DiskUsageEncoder()
-                        .wrapAndApplyHeader(to, 0, header)
-                        .totalBytes(usage.totalBytes())
-                        .freeBytes(usage.freeBytes())
-                        .putFrameCounts(frames, 0, frames.length)
-                        .putReadCounts(reads, 0, reads.length)));
+                () -> Requests.send(
+                        output,
+                        (to, header) -> new DiskUsageEncoder()
+                                .wrapAndApplyHeader(to, 0, header)
+                                .totalBytes(usage.totalBytes())
+                                .freeBytes(usage.freeBytes())
+                                .putFrameCounts(frames, 0, frames.length)
+                                .putReadCounts(reads, 0, reads.length)));
     }
 
     /** Returns digests one after the other, 32 bytes each. */
@@ -361,16 +366,23 @@ class FrameMessages {
 
     private void send(final MessageOutput output, final long id, final Stored stored, final Throwable error) {
         final byte[] problem = error == null ? new byte[0] : error.getMessage().getBytes(UTF_8);
+        sendLater(
+                output,
+                () -> Requests.send(
+                        output,
+                        (to, header) -> new FramesPutEncoder()
+                                .wrapAndApplyHeader(to, 0, header)
+                                .id(id)
+                                .copies((short) (stored == null ? 0 : stored.copies()))
+                                .holders((short) (stored == null ? 0 : stored.holders()))
+                                .putProblem(problem, 0, problem.length)));
+    }
+
+    /** Sends an answer on another thread, and counts it until then. */
+    private void sendLater(final MessageOutput output, final Runnable send) {
         unsentCounts.merge(output, 1, Integer::sum);
         Thread.startVirtualThread(() -> {
-            Requests.send(
-                    output,
-                    (to, header) -> new FramesPutEncoder()
-                            .wrapAndApplyHeader(to, 0, header)
-                            .id(id)
-                            .copies((short) (stored == null ? 0 : stored.copies()))
-                            .holders((short) (stored == null ? 0 : stored.holders()))
-                            .putProblem(problem, 0, problem.length));
+            send.run();
             unsentCounts.computeIfPresent(output, (_, count) -> count == 1 ? null : count - 1);
         });
     }

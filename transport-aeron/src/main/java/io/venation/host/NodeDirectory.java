@@ -34,7 +34,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <pre>
  *   keys/              the key of the node and the trusted nodes, see {@link KeyDirectory}
  *   keys/invitations   32-byte key of all invitations that this node makes
- *   keys/joined        the join line with which the node has joined; empty at a founder
+ *   keys/joined        the join lines with which the node has joined; empty at a founder
  *   keys/epoch         last epoch of the ledger in which the node was a member
  *   ledger/            logs and state of the ledger
  *   frames/            frames that the node stores for the network
@@ -274,8 +274,23 @@ public final class NodeDirectory {
         replace(JOINED, invitation == null ? new byte[0] : lineOf(invitation));
     }
 
+    /** Records another line of the same network. The earlier ones stay, because the options of a service can contain them. */
+    void joinedAgainWith(final Invitation invitation) throws IOException {
+        replace(JOINED, (joinedLines() + invitation.line() + "\n").getBytes(StandardCharsets.US_ASCII));
+    }
+
     boolean hasJoinedWith(final Invitation invitation) throws IOException {
-        return Arrays.equals(read(JOINED), lineOf(invitation));
+        return joinedLines().lines().anyMatch(invitation.line()::equals);
+    }
+
+    private String joinedLines() throws IOException {
+        final byte[] file = read(JOINED);
+        return file == null ? "" : new String(file, StandardCharsets.US_ASCII);
+    }
+
+    /** Ends the join lines that this node has printed. */
+    void forgetInvitations() throws IOException {
+        replace(INVITATIONS, new byte[0]); // so invitationKey() makes a new key
     }
 
     private static byte[] lineOf(final Invitation invitation) {

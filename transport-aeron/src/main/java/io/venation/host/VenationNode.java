@@ -425,7 +425,7 @@ public final class VenationNode implements AutoCloseable {
         /** Otherwise one liar could replace all members of the ledger. While the ledger starts, its members are unknown. */
         @Override
         public boolean mayRemove(final Digest node) {
-            return ledgerStarted.getCount() == 0 && !isProtected(node);
+            return (ledger != null || ledgerStarted.getCount() == 0) && !isProtected(node);
         }
 
         @Override

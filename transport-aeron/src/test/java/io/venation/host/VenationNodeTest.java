@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -129,7 +130,8 @@ class VenationNodeTest {
     @Test
     void shouldReturnToItsNetworkWithANewJoinLine() throws Exception {
         final VenationNode first = launch(context("a"));
-        FirstStart.foundOrJoin(context("b").invitation(first.invite(DAY_MS)));
+        final Invitation firstLine = first.invite(DAY_MS);
+        FirstStart.foundOrJoin(context("b").invitation(firstLine));
         final VenationNode remaining = launch(context("c").invitation(first.invite(DAY_MS)));
         first.close();
 
@@ -137,11 +139,11 @@ class VenationNodeTest {
 
         for (final VenationNode node : List.of(remaining, returned)) {
             final Digest other = (node == remaining ? returned : remaining).id().digest();
-            while (node.status().get().members().stream()
-                    .noneMatch(member -> member.node().equals(other) && member.incarnation() > 0)) {
-                Thread.sleep(10);
-            }
+            awaitTrue(() -> node.status().get().members().stream()
+                    .anyMatch(member -> member.node().equals(other) && member.incarnation() > 0));
         }
+        returned.close();
+        launch(context("b").invitation(firstLine)); // as a service does
     }
 
     @Test
@@ -150,6 +152,7 @@ class VenationNodeTest {
         launch(context("b").invitation(earlier.invite(DAY_MS))).close();
         final KeyDirectory keys = directory("b").keys();
         assertNotNull(keys.trusted().find(earlier.id()));
+        final byte[] oldSecret = directory("b").invitationKey();
         keys.rotate();
         final VenationNode later = launch(context("c"));
 
@@ -157,6 +160,7 @@ class VenationNodeTest {
 
         assertNull(keys.trusted().find(earlier.id()));
         assertNotNull(keys.trusted().find(later.id()));
+        assertFalse(Arrays.equals(oldSecret, directory("b").invitationKey()), "old join lines would admit nodes");
     }
 
     @Test
