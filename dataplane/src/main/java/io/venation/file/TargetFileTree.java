@@ -305,11 +305,13 @@ public final class TargetFileTree implements AutoCloseable {
         if (path != null && !Files.isDirectory(parent(path).place(path.getFileName()), LinkOption.NOFOLLOW_LINKS)) {
             throw conflict(path, "is not a directory any more");
         }
-        try (OpenDirectory directory = root.below(path)) {
-            force(directory);
+        try (OpenDirectory directory = root.below(path);
+                FileChannel channel = FileChannel.open(
+                        directory.place(), StandardOpenOption.READ)) { // the mode can forbid this later
             Files.getFileAttributeView(directory.place(), BasicFileAttributeView.class)
                     .setTimes(modified, null, null);
             directory.setMode(mode);
+            channel.force(true);
         }
     }
 

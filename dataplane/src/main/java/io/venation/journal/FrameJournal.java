@@ -401,12 +401,7 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     private void rewrite(final long from, final long end) throws IOException {
-        final ByteBuffer frame = ByteBuffer.allocateDirect(SealedFrameLayout.LENGTH);
-        for (long sequence = from; sequence < end; sequence++) {
-            final long offset = SegmentFiles.offset(sequence - segmentStart);
-            StoreFiles.read(channel, frame.clear(), offset);
-            StoreFiles.write(channel, frame.flip(), offset);
-        }
+        StoreFiles.rewrite(channel, SegmentFiles.offset(from - segmentStart), (end - from) * SealedFrameLayout.LENGTH);
     }
 
     /**

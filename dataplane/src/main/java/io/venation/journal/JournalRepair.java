@@ -202,7 +202,9 @@ public final class JournalRepair implements AutoCloseable {
         if (segment != NO_SEGMENT && hasNewHeader && hasForeignHead && reader.hasSegment(segment)) {
             reader.reopen();
             if (!isChained(segment)) {
-                discard();
+                control.requireInPlace();
+                eraseHeader(); // the unproven receipts stay, so the next site continues there
+                segment = NO_SEGMENT;
             }
         }
     }
@@ -348,14 +350,18 @@ public final class JournalRepair implements AutoCloseable {
             hadOthers |= unproven.receipts.remove(segment + i) != null && !received.contains(segment + i);
         }
         if (hasNewHeader) {
-            final Path path = SegmentFiles.path(directory, segment);
-            try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.WRITE)) {
-                StoreFiles.writeZeroes(channel, 0, SegmentHeader.PAGE_LENGTH);
-                StoreFiles.PLAIN.force(path, channel);
-            }
+            eraseHeader();
         }
         segment = NO_SEGMENT;
         return hadOthers;
+    }
+
+    private void eraseHeader() throws IOException {
+        final Path path = SegmentFiles.path(directory, segment);
+        try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.WRITE)) {
+            StoreFiles.writeZeroes(channel, 0, SegmentHeader.PAGE_LENGTH);
+            StoreFiles.PLAIN.force(path, channel);
+        }
     }
 
     /** Returns the next known chain head after the frames of a segment, or null. */

@@ -20,8 +20,11 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 
 /**
  * Accesses the mapped control file; see {@link ControlLayout}. Each value has one writer: the store's writer, or the
@@ -39,13 +42,23 @@ final class Control implements AutoCloseable {
     private final MemorySegment memory;
     private final StoreHeader header;
 
-    private Control(final FileChannel channel, final StoreHeader header, final boolean isWritable) throws IOException {
+    /** The file and its identity. Both are null if the values are only in memory. */
+    private final Path path;
+
+    private final Object fileKey;
+
+    private Control(final Path path, final FileChannel channel, final StoreHeader header, final boolean isWritable)
+            throws IOException {
         this.header = header;
+        this.path = path;
+        fileKey = fileKey(path);
         memory = channel.map(
                 isWritable ? FileChannel.MapMode.READ_WRITE : FileChannel.MapMode.READ_ONLY, 0, LENGTH, arena);
     }
 
     private Control(final StoreHeader header) {
+        path = null;
+        fileKey = null;
         this.header = header;
         memory = arena.allocate(LENGTH, Long.BYTES);
     }
@@ -73,7 +86,7 @@ final class Control implements AutoCloseable {
                 StoreFiles.writeZeroes(channel, channel.size(), LENGTH - channel.size());
             }
             StoreFiles.write(channel, header.page(), 0);
-            return new Control(channel, header, true);
+            return new Control(path, channel, header, true);
         }
     }
 
@@ -94,7 +107,7 @@ final class Control implements AutoCloseable {
             if (channel.size() < LENGTH) {
                 throw new DamagedHeaderException(path, "was truncated to " + channel.size() + " bytes");
             }
-            return new Control(channel, header, isWritable);
+            return new Control(path, channel, header, isWritable);
         }
     }
 
@@ -104,6 +117,23 @@ final class Control implements AutoCloseable {
         try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             files.force(path, channel);
         }
+    }
+
+    private static Object fileKey(final Path path) throws IOException {
+        return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+    }
+
+    /** Throws if the directory of the store was deleted or replaced. Open files would still accept writes. */
+    void requireInPlace() throws IOException {
+        try {
+            if (fileKey == null || fileKey.equals(fileKey(path))) {
+                return;
+            }
+        } catch (final NoSuchFileException _) {
+            // deleted
+        }
+        throw new StoreException(
+                path.getParent(), "was deleted or replaced while this process used it. Start the command again");
     }
 
     /** Returns the header, which identifies the store. */

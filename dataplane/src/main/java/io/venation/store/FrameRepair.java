@@ -71,11 +71,11 @@ final class FrameRepair {
             OffHeap.copyMapped(found, frame, LatticeFrame.LENGTH); // the source may be a mapped file
             if (verifier.verify(frame, digest)) {
                 writer.put(frame, LatticeFrame.LENGTH, 1, digest, 0);
-                listener.onDamaged(Digest.read(digest), slot, true);
+                report(Digest.read(digest), slot, true);
                 return segments.frame(table.find(digest));
             }
         }
-        listener.onDamaged(Digest.read(digest), slot, false);
+        report(Digest.read(digest), slot, false);
         return FrameSource.NOT_FOUND;
     }
 
@@ -116,11 +116,18 @@ final class FrameRepair {
             return lose(slot);
         }
         segments.of(slot).markDirty();
-        listener.onDamaged(Digest.read(stored), slot, true);
+        report(Digest.read(stored), slot, true);
         return Scrub.Finding.REPAIRED;
     }
 
     private Scrub.Finding lose(final long slot) {
         return repair(slot) == FrameSource.NOT_FOUND ? Scrub.Finding.LOST : Scrub.Finding.REPAIRED;
+    }
+
+    private void report(final Digest damaged, final long slot, final boolean isRepaired) {
+        listener.onDamaged(damaged, slot, isRepaired);
+        if (journal.isClosed()) { // its files are no longer mapped
+            throw new IllegalStateException("the listener has closed the store");
+        }
     }
 }

@@ -421,4 +421,9 @@ final class Journal implements AutoCloseable {
             throw new java.io.UncheckedIOException(e);
         }
     }
+
+    /** Writes the same bytes of some records again. */
+    void rewrite(final long from, final long to) throws IOException {
+        StoreFiles.rewrite(channel, offset(from), offset(to) - offset(from));
+    }
 }

@@ -11,6 +11,9 @@ import java.util.Map;
 
 /** Reads the log of a store from its files, also while another process writes. */
 final class JournalLog implements StoreLog {
+    /** Polls without changes between two checks of the directory. */
+    private static final int CHECK_INTERVAL = 256;
+
     private final Control control;
     private final LogLimit limit;
     private final JournalReplay replay;
@@ -27,6 +30,7 @@ final class JournalLog implements StoreLog {
     private long checkedEnd;
 
     private boolean isReplaced;
+    private long idleCount;
 
     /** Starts at a position, or at the current end if {@code from} is null. */
     JournalLog(final Path directory, final Control control, final LogPosition from, final LogLimit limit)
@@ -115,6 +119,9 @@ final class JournalLog implements StoreLog {
                 }
                 count += show(handler, cursor.position(), record);
                 cursor.advance();
+            }
+            if (count == 0 && idleCount++ % CHECK_INTERVAL == 0) {
+                control.requireInPlace();
             }
             return count;
         } catch (final IOException e) {

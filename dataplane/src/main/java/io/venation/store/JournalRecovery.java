@@ -2,7 +2,9 @@ package io.venation.store;
 
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Restores the state of a store from its journal after a crash. Trusts the changes that were durable, and verifies the
@@ -161,6 +163,22 @@ final class JournalRecovery {
         final long sequence = putSequences.get(put);
         final long slot = putSlots.get(put);
         return sequence >= verifiedFrom && slots.isLive(slot) && lastPuts.get(slot) == sequence;
+    }
+
+    /** Writes the changes after the durable position again. If a force has failed, Linux treats their pages as written. */
+    void rewrite(final long end) throws IOException {
+        final Segments segments = slots.segments();
+        final Set<Segment> touched = new HashSet<>();
+        for (int i = 0; i < putSlots.count(); i++) {
+            final long slot = putSlots.get(i);
+            if (putSequences.get(i) >= verifiedFrom && slots.isLive(slot)) {
+                if (touched.add(segments.of(slot))) {
+                    segments.of(slot).rewriteTables();
+                }
+                segments.of(slot).rewriteFrame(segments.within(slot));
+            }
+        }
+        journal.rewrite(durable(), end);
     }
 
     /**

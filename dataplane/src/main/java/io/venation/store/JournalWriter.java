@@ -84,12 +84,14 @@ final class JournalWriter implements AutoCloseable {
 
     /** Allocates space for records and a mark. Appending them then cannot fail. */
     void ensureRoom(final int count) throws IOException {
+        requireInPlaceAfterForce();
         journal.ensureRoom(count + 1);
     }
 
     /** Does the same for records that free space. On a full disk, they use the reserve of the journal. */
     void ensureRoomToFree(final int count) {
         checkWritable();
+        requireInPlaceAfterForce();
         try {
             journal.ensureRoomToFree(count + 1);
         } catch (final IOException e) {
@@ -192,6 +194,7 @@ final class JournalWriter implements AutoCloseable {
             try {
                 segments.force(files);
                 journal.force(files);
+                control.requireInPlace();
             } catch (final IOException e) {
                 throw fail(e);
             }
@@ -201,6 +204,24 @@ final class JournalWriter implements AutoCloseable {
         final JournalCompaction.Scan next = scan;
         if (next != null) {
             next.run();
+        }
+    }
+
+    /** Checks the directory before the first change after a force. A long time can have passed, and changes open files by their paths. */
+    private void requireInPlaceAfterForce() {
+        if (journal.end() == durablePosition) {
+            requireInPlace();
+        }
+    }
+
+    /** Throws, now and at all later changes, if the directory was deleted or replaced. */
+    void requireInPlace() {
+        try {
+            control.requireInPlace();
+        } catch (final IOException e) {
+            synchronized (durability) {
+                throw fail(e);
+            }
         }
     }
 

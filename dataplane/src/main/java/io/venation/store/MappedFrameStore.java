@@ -41,7 +41,8 @@ import java.util.UUID;
  * has returned survives a killed process; {@link Durability} determines when it survives a loss of power.
  *
  * <p>After warm-up, {@code get} allocates nothing, nor does a {@code put} of frames that are adjacent in memory. For
- * other frames, the JDK's gathering write allocates about 48 bytes per frame.
+ * other frames, the JDK's gathering write allocates about 48 bytes per frame. A force and the first change after it allocate too,
+ * because they check that the directory was not deleted or replaced.
  *
  * <p>If a force or a write to the journal fails, the store refuses all further writes, because the contents of the disk
  * are unknown until the store is opened again. If the disk is full, a put throws and changes nothing.
@@ -561,6 +562,7 @@ public final class MappedFrameStore implements LocalStore {
     public void remember(final LogPosition position) {
         assert owner.check();
         journal.checkWritable();
+        journal.requireInPlace();
         journal.forceIfNeeded();
         try {
             FollowedPosition.write(files, directory, position);

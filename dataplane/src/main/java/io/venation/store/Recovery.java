@@ -261,6 +261,7 @@ final class Recovery {
         slots.clearUnused(state);
         if (isWritable) {
             journal.endAt(files, end);
+            recovery.rewrite(end);
         } else {
             journal.knownEnd(end);
         }

@@ -200,4 +200,13 @@ final class Segment implements AutoCloseable {
             }
         }
     }
+
+    /** Writes the same bytes before the frames again. */
+    void rewriteTables() throws IOException {
+        StoreFiles.rewrite(channel(), 0, framesOffset);
+    }
+
+    void rewriteFrame(final int slot) throws IOException {
+        StoreFiles.rewrite(channel(), framesOffset + (long) slot * LatticeFrame.LENGTH, LatticeFrame.LENGTH);
+    }
 }

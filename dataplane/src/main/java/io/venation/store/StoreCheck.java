@@ -107,6 +107,9 @@ final class StoreCheck {
     void checkRecords(
             final Journal journal, final Segments segments, final long known, final Optional<Checkpoint> checkpoint)
             throws IOException {
+        if (journal.limit() < known) {
+            report(journal.path(), "was truncated before record " + known, null);
+        }
         if (checkpoint.isPresent() && isClosed(journal, checkpoint.get())) {
             checkIndex(checkpoint.get());
         }

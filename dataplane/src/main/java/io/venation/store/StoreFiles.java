@@ -190,4 +190,13 @@ public class StoreFiles {
         }
         return bytes.position() - from;
     }
+
+    /** Reads bytes and writes them again, so that the next force includes them. */
+    public static void rewrite(final FileChannel channel, final long offset, final long length) throws IOException {
+        final ByteBuffer part = ByteBuffer.allocate(Math.clamp(length, 0, HUGE_PAGE_LENGTH));
+        for (long done = 0; done < length; done += part.capacity()) {
+            read(channel, part.clear().limit((int) Math.min(part.capacity(), length - done)), offset + done);
+            write(channel, part.flip(), offset + done);
+        }
+    }
 }

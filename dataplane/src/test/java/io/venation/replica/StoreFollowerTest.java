@@ -21,8 +21,10 @@ import io.venation.store.StoreLog;
 import io.venation.store.StoreReader;
 import io.venation.store.VerifyPolicy;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -374,6 +376,21 @@ class StoreFollowerTest {
             }
             assertTrue(found >= 0);
             segment.write(ByteBuffer.wrap(new byte[] {(byte) ~all.get(found)}), found);
+        }
+    }
+
+    @Test
+    void shouldNoticeThatItsSourceIsGone() throws IOException {
+        final Snapshot first = snapshot("first", SnapshotFixture.bytes(2, 300_000));
+        source.close();
+        try (StoreFollower follower = from(first, false)) {
+            run(follower);
+            Files.move(folder.resolve("source"), folder.resolve("old"));
+            assertThrows(UncheckedIOException.class, () -> {
+                for (int i = 0; i < 1_000; i++) {
+                    follower.doWork();
+                }
+            });
         }
     }
 }

@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -715,5 +716,51 @@ class StoreFaultsTest extends StoreFixture {
                 StoreFiles.write(channel, page.duplicate(), JournalLayout.SECOND_HEADER_OFFSET);
             }
         }
+    }
+
+    @Test
+    void shouldNotWriteIntoAStoreThatHasReplacedItsOwn() throws IOException {
+        final Path other = folder.resolve("other");
+        MappedFrameStore.open(other, kernels, options(), listener, UnforcedFiles.INSTANCE)
+                .close();
+        final MappedFrameStore store = open();
+        Files.move(directory, folder.resolve("old"));
+        Files.move(other, directory);
+        assertMessage(assertThrows(UncheckedIOException.class, () -> put(store, 1_000)), "deleted or replaced");
+        assertThrows(UncheckedIOException.class, store::close);
+        try (MappedFrameStore again = open()) {
+            assertEquals(0, again.frameCount());
+        }
+    }
+
+    @Test
+    void shouldWriteAgainWhatTheLastWriterHasFailedToForce() throws IOException {
+        final PowerLoss files = new PowerLoss(directory);
+        final MappedFrameStore store = MappedFrameStore.open(directory, kernels, options(), listener, files);
+        put(store, 1_000);
+        files.failAt(0);
+        assertThrows(UncheckedIOException.class, store::close);
+        final List<Path> paths = List.of(directory.resolve("segment-00000003"), directory.resolve("journal-00000000"));
+        for (final Path path : paths) {
+            Files.setLastModifiedTime(path, FileTime.fromMillis(1_000));
+        }
+        open().abandon();
+        for (final Path path : paths) {
+            assertTrue(Files.getLastModifiedTime(path).toMillis() > 1_000, path::toString);
+        }
+    }
+
+    @Test
+    void shouldStopIfTheListenerClosesTheStore() throws IOException {
+        flipFrame();
+        final MappedFrameStore[] store = new MappedFrameStore[1];
+        final StoreListener closing = new StoreListener() {
+            @Override
+            public void onDamaged(final Digest damaged, final long slot, final boolean isRepaired) {
+                store[0].close();
+            }
+        };
+        store[0] = MappedFrameStore.open(directory, kernels, options(), closing, UnforcedFiles.INSTANCE);
+        assertThrows(IllegalStateException.class, () -> assertScrub(store[0], COUNT - 1, 0, 1));
     }
 }

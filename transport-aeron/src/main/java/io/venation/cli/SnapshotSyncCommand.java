@@ -229,8 +229,12 @@ final class SnapshotSyncCommand extends StorageCommand {
         try {
             Optional<Digest> root = root(peer.followed, peer.suite);
             try (MappedFrameStore store = stores().open(target, peer.suite)) {
-                while (true) {
+                for (boolean isAgain = false; ; isAgain = true) {
                     try {
+                        if (isAgain && store.followed(peer.followed.storeId()).isPresent()) {
+                            root = root.filter(
+                                    peer.followed.roots()::containsKey); // SOURCE may have removed the snapshot
+                        }
                         return follow(peer.followed, store, peer.suite, root, peer.sources::report);
                     } catch (final SessionException e) {
                         if (untilCurrent) {
@@ -239,9 +243,6 @@ final class SnapshotSyncCommand extends StorageCommand {
                         console().error(e.getMessage() + ". The command connects again");
                     }
                     final UUID storeId = peer.followed.storeId();
-                    if (store.followed(storeId).isPresent()) {
-                        root = Optional.empty(); // continue at the saved position; SOURCE may remove the snapshot
-                    }
                     peer.close();
                     peer = connectAgain();
                     if (!peer.followed.storeId().equals(storeId)) { // with --mirror, TARGET would lose its roots

@@ -117,6 +117,9 @@ final class StoreVerifyCommand extends SingleStoreCommand implements StoreOpener
         }
         final Suite suite = suite();
         if (repairSource == null && !areRootsTrusted && !Files.isWritable(directory())) {
+            if (megabytesPerSecond != null) {
+                throw new ParameterException(spec().commandLine(), "--rate: needs a writable directory");
+            }
             console()
                     .error(directory() + ": is read-only. Only its frames and roots are verified, not its journal and"
                             + " index");
@@ -206,6 +209,7 @@ final class StoreVerifyCommand extends SingleStoreCommand implements StoreOpener
 
     /** Verifies a store in a read-only directory, and repairs nothing. */
     private int verify(final StoreReader store, final Suite suite) {
+        mayLackRoots = store.mayLackRoots();
         final VerifyingSource verifying = new VerifyingSource(store, kernels(), suite.digestAlgorithm());
         store.forEach((key, _, _) -> {
             if (verifying.get(key) == FrameSource.NOT_FOUND) {
@@ -247,7 +251,10 @@ final class StoreVerifyCommand extends SingleStoreCommand implements StoreOpener
     }
 
     private void scrub(final MappedFrameStore store) {
-        final Scrub scrub = store.scrub(megabytesPerSecond == null ? Long.MAX_VALUE : megabytesPerSecond * 1_000_000);
+        final Scrub scrub = store.scrub(
+                megabytesPerSecond == null
+                        ? Long.MAX_VALUE
+                        : Math.min(megabytesPerSecond, Long.MAX_VALUE / 1_000_000) * 1_000_000);
         while (!scrub.isDone()) {
             Interruption.require();
             if (scrub.doWork(System.nanoTime()) == 0 && !scrub.isDone()) {

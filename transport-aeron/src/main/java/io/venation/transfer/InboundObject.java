@@ -309,7 +309,8 @@ final class InboundObject implements InboundContent {
     }
 
     private void force(final State next) {
-        if (store.durablePosition() < store.position()) {
+        // The last force runs even if the store had everything, because it fails if the store was deleted.
+        if (next == State.FORCE_PIN || store.durablePosition() < store.position()) {
             final CompletableFuture<Void> before =
                     forcing == null ? CompletableFuture.completedFuture(null) : forcing; // close() must wait for both
             forcing = before.thenRunAsync(

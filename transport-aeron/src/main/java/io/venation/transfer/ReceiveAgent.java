@@ -5,6 +5,7 @@ import io.venation.file.TemporaryFiles;
 import io.venation.receipt.Suite;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
+import io.venation.session.SessionException;
 import io.venation.session.SessionServer;
 import io.venation.store.MappedFrameStore;
 import org.agrona.CloseHelper;
@@ -18,6 +19,7 @@ public final class ReceiveAgent implements Agent, AutoCloseable {
 
     private final VerifyPool pool;
     private final SessionServer server;
+    private final StoreSpace space;
 
     /**
      * Opens the subscriptions.
@@ -38,7 +40,7 @@ public final class ReceiveAgent implements Agent, AutoCloseable {
             case final ReceiveOptions.Inbox inbox -> TemporaryFiles.removeAbandoned(inbox.root());
             case ReceiveOptions.Store _ -> {}
         }
-        final StoreSpace space = new StoreSpace(
+        space = new StoreSpace(
                 options.target() instanceof ReceiveOptions.Store(MappedFrameStore store, Suite _) ? store : null);
         try {
             server = new SessionServer(
@@ -62,10 +64,16 @@ public final class ReceiveAgent implements Agent, AutoCloseable {
      * Runs one turn of all transfers.
      *
      * @return work done.
-     * @throws AgentTerminationException if the Aeron client is closed, because no sender can reach this agent any more.
+     * @throws AgentTerminationException if the Aeron client is closed, because no sender can reach this agent any more. Also if
+     *     the store has failed; the cause is then a {@link SessionException}.
      */
     @Override
     public int doWork() {
+        if (space.isOver()) {
+            final SessionException failure =
+                    new SessionException("a write to the store has failed. Start the command again");
+            throw new AgentTerminationException(failure.getMessage(), failure);
+        }
         return server.doWork();
     }
 

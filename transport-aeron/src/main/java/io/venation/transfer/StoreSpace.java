@@ -25,6 +25,11 @@ final class StoreSpace {
         this.store = store;
     }
 
+    /** Returns whether the store accepts no more frames until it is opened again, and all transfers have ended. */
+    boolean isOver() {
+        return transferCount == 0 && store != null && store.hasFailed();
+    }
+
     /** Registers a transfer. */
     void enter() {
         if (transferCount++ == 0) {

@@ -520,4 +520,14 @@ class StoreCommandTest {
         }
         return objects;
     }
+
+    @Test
+    void shouldReportATruncatedJournal() throws IOException {
+        put(tree);
+        try (FileChannel journal = FileChannel.open(store.resolve("journal-00000000"), StandardOpenOption.WRITE)) {
+            journal.truncate(20_480 + 10 * 160);
+        }
+        assertEquals(1, run("verify").exitCode());
+        assertEquals(0, run("verify", "--rate", String.valueOf(Long.MAX_VALUE)).exitCode());
+    }
 }

@@ -210,4 +210,26 @@ public class StoreDiskTest {
         assertEquals(0, run.exitCode(), () -> String.join(" ", arguments) + ": " + run.err());
         return run.out();
     }
+
+    @Test
+    void shouldReportLostRootsOnAReadOnlyFileSystem() throws Exception {
+        final Path disk = Files.createDirectory(work.resolve("disk"));
+        assumeTrue(mount(disk, "size=40m"), "skipped: this user cannot mount a small disk");
+        try {
+            final Path store = disk.resolve("store");
+            put(fill("file", FILE_LENGTH), store);
+            Files.delete(store.resolve("journal-00000000"));
+            assertEquals(
+                    1,
+                    CommandRun.of("store", "verify", "--store", store.toString())
+                            .exitCode());
+            assertTrue(mount(disk, "remount,ro"));
+            assertEquals(
+                    1,
+                    CommandRun.of("store", "verify", "--store", store.toString())
+                            .exitCode());
+        } finally {
+            unmount(disk);
+        }
+    }
 }

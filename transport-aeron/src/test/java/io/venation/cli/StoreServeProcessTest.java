@@ -507,4 +507,25 @@ final class StoreServeProcessTest {
                         .exitCode());
         assertTrue(CommandRun.of("snapshot", "sync", "--help").out().contains("HOST:PORT"));
     }
+
+    @Test
+    void shouldStillWantItsSnapshotAfterALostConnection() throws Exception {
+        copyShared();
+        final Path target = folder.resolve("target");
+        final String two = create("two", "other");
+        damage(store); // only "one" contains the mark
+        try (Forked serve = serve(store)) {
+            lastLine(sync(target, two, "--follow", "--until-current", "--json"));
+            try (Forked following = Forked.start(
+                    List.of(), Map.of(), "snapshot", "sync", address(), target.toString(), root, "--follow")) {
+                following.waitFor(() -> following.err().contains(": incomplete"));
+                serve.process().destroyForcibly().waitFor();
+                following.waitFor(() -> following.err().contains("connects again"));
+                try (Forked again = serve(store)) {
+                    following.waitFor(() -> following.err().split(": incomplete").length > 2);
+                    assertTrue(again.process().isAlive());
+                }
+            }
+        }
+    }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.file.FileTreeImporter;
@@ -36,7 +37,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.agrona.CloseHelper;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.AgentTerminationException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -448,6 +452,23 @@ final class ObjectTransferTest {
             assertTrue(failure.contains("changed while it was read"), failure);
             assertTrue(link.lastReceived().failure().contains("changed while it was read"));
             assertEquals(Set.of(), store.roots().keySet());
+        }
+    }
+
+    @Test
+    void shouldNotConfirmAnObjectInADeletedStore() throws Exception {
+        new TestTree(1).fill(source, 1_000);
+        final MappedFrameStore deleted = StoreFolder.open(folder.resolve("deleted"));
+        try (TestLink link = new TestLink(TestLink.Channel.IPC, null)) {
+            link.keepIn(deleted);
+            assertNull(link.send(source).failure());
+            IoUtil.delete(folder.resolve("deleted").toFile(), false);
+            try (SendAgent sender = link.sender(source)) {
+                assertThrows(AgentTerminationException.class, () -> Turns.until(() -> false, sender, link.receiver));
+                assertFalse(link.lastReceived().ok());
+            }
+        } finally {
+            CloseHelper.quietClose(deleted);
         }
     }
 }
