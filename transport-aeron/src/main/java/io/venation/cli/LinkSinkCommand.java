@@ -11,6 +11,7 @@ import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -86,7 +87,11 @@ final class LinkSinkCommand extends StorageCommand {
     @Override
     int run() throws IOException {
         if (name == null) {
-            name(InetAddress.getLocalHost().getHostName());
+            final Path file = Path.of("/proc/sys/kernel/hostname"); // needs no name service
+            name(
+                    Files.isReadable(file)
+                            ? Files.readAllLines(file).getFirst()
+                            : InetAddress.getLocalHost().getHostName());
         }
         final HostPort address = network.peer(source);
         final KeyDirectory keys = network.keys(address, "read and change the stream");

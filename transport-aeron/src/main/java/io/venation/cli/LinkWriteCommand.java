@@ -132,6 +132,7 @@ final class LinkWriteCommand extends StorageCommand {
                                     ? ": the disk is full. The command continues when there is space"
                                     : ": the disk has failed. The command tries again"));
             while (sequence < 0) {
+                writer.control().requireInPlace();
                 if (!Interruption.pause(RETRY_NS)) {
                     throw new CommandFailure("interrupted: the last " + length + " bytes were not written");
                 }

@@ -70,6 +70,7 @@ public final class LinkReader implements AutoCloseable {
 
     private final UnsafeBuffer frames = new UnsafeBuffer(0, 0);
     private long next;
+    private boolean isClosed;
     private RejectReason damage = RejectReason.NONE;
 
     /**
@@ -129,11 +130,15 @@ public final class LinkReader implements AutoCloseable {
             chain.append(journal.address() + SealedFrameLayout.RECEIPT_OFFSET, SealedFrameLayout.LENGTH, goodCount);
         }
         for (int i = 0; i < goodCount; i++) {
+            final long sequence = next++;
             handler.onFrame(
-                    next++,
+                    sequence,
                     frames,
                     i * SealedFrameLayout.LENGTH + SealedFrameLayout.FRAME_OFFSET,
                     verifier.payloadLength(i));
+            if (isClosed || next != sequence + 1) { // the handler has closed or moved this reader
+                return i + 1;
+            }
         }
         if (next == end) {
             requireLengths(endHead);
@@ -228,6 +233,7 @@ public final class LinkReader implements AutoCloseable {
     /** Closes the files. */
     @Override
     public void close() {
+        isClosed = true;
         CloseHelper.quietCloseAll(journal, control);
     }
 }

@@ -95,6 +95,10 @@ public final class LinkSink implements Agent, AutoCloseable {
         this.context = context;
         this.source = source;
         this.options = options;
+        openJournal();
+    }
+
+    private void openJournal() throws IOException {
         if (JournalDirectory.hasJournal(options.directory())) {
             journal(FrameJournal.open(options.directory(), context.kernels(), SystemEpochClock.INSTANCE, true));
         }
@@ -147,6 +151,14 @@ public final class LinkSink implements Agent, AutoCloseable {
 
     private int connect() {
         startedNs = context.clock().nanoTime();
+        try {
+            if (journal == null) { // its disk can have been mounted meanwhile
+                openJournal();
+            }
+        } catch (final IOException e) {
+            ended(new SessionException(e.getMessage(), e), false);
+            return 1;
+        }
         try {
             final SessionEndpoint endpoint = source.endpoint();
             handler = new SinkSession(context, this, endpoint.name(), options.deduplicates() && !lacksOriginals);

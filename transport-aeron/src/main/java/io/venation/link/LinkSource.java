@@ -9,6 +9,7 @@ import io.venation.journal.JournalReader;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
 import io.venation.journal.UnprovenReceipts;
+import io.venation.security.TrustedNodes;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.session.SessionServer;
@@ -200,6 +201,12 @@ public final class LinkSource implements Agent, AutoCloseable {
             former.replace();
         }
         report("sink " + name + ": connected");
+        if (session.node() != null && !control.isCopy()) { // a site that a user has renamed must not count twice
+            final TrustedNodes trusted = context.nodes().keys().trustedOrNone();
+            control.peers().stream()
+                    .filter(peer -> trusted.find(peer.name()) == null)
+                    .forEach(peer -> peer.durable(0, peer.heardMs()));
+        }
         return control.peer(name);
     }
 

@@ -473,4 +473,9 @@ final class SourceSession implements SessionHandler {
         }
         source.report("sink " + PrintableText.of(name.isEmpty() ? session.address() : name) + ": " + reason);
     }
+
+    /** Returns the name under which this site trusts the sink, or null without keys. */
+    String node() {
+        return session.node();
+    }
 }

@@ -1,6 +1,7 @@
 package io.venation.session;
 
 import io.aeron.Image;
+import io.venation.aeron.ChannelProfile;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
@@ -90,7 +91,9 @@ final class ServerSession extends Session {
         sessionId = request.sessionId();
         framesSessionId = request.framesSessionId();
         writer = own(new ControlWriter(
-                publish(SessionEndpoint.replyTo(image.sourceIdentity(), request.replyPort()), request.replyStreamId()),
+                publish(
+                        SessionEndpoint.replyTo(image.sourceIdentity(), request.replyPort(), mtu()),
+                        request.replyStreamId()),
                 context.kernels()));
         final int chosen = chooseVersion(request);
         server.enter();
@@ -104,9 +107,16 @@ final class ServerSession extends Session {
         progressed();
     }
 
+    /** Returns the MTU of the server, or 0. A client with an unusually small one knows a limit of the line, so that one counts too. */
+    private int mtu() {
+        final int own = server.mtu();
+        final int asked = image.mtuLength();
+        return asked < ChannelProfile.NETWORK_MTU_IPV6 && (own == 0 || asked < own) ? asked : own;
+    }
+
     private String framesChannel(final int port) {
         try {
-            return SessionEndpoint.framesTo(image.sourceIdentity(), port, server.mtu());
+            return SessionEndpoint.framesTo(image.sourceIdentity(), port, mtu());
         } catch (final IOException e) {
             throw new SessionException(image.sourceIdentity() + ": unknown host", e);
         }

@@ -144,13 +144,15 @@ public record SessionEndpoint(
      *
      * @param sourceIdentity of the client's image.
      * @param replyPort      from the handshake, 0 on IPC.
+     * @param mtu            most bytes of a datagram, or 0.
      * @return the channel.
      */
-    static String replyTo(final String sourceIdentity, final int replyPort) {
+    static String replyTo(final String sourceIdentity, final int replyPort, final int mtu) {
         if (isIpc(sourceIdentity, "replyPort", replyPort)) {
             return ipc().replyChannel();
         }
         return udp(bracketed(host(sourceIdentity)) + ":" + replyPort)
+                .mtu(mtu == 0 ? ChannelProfile.NETWORK_MTU_IPV6 : Math.min(mtu, ChannelProfile.NETWORK_MTU_IPV6))
                 .termLength(CONTROL_TERM_LENGTH)
                 .build();
     }

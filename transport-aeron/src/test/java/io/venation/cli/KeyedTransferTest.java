@@ -8,6 +8,7 @@ import io.venation.aeron.FreePort;
 import io.venation.aeron.RelayedLine;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.journal.JournalControl;
 import io.venation.security.Relay;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -222,5 +223,34 @@ final class KeyedTransferTest {
         }
         assertTrue(byteCount.get() > SealedFrameLayout.LENGTH, "the relay has not carried the frame");
         assertEquals("", readable.toString());
+    }
+
+    @Test
+    void shouldCountARenamedSiteOnce() throws Exception {
+        final TestNode a = node("origin");
+        final TestNode b = node("copier");
+        final Path journal = folder.resolve("orders");
+        final String address = FreePort.findAddress();
+        a.trust("old", b, "--allow", "read:orders");
+        b.trust("origin", a);
+        assertEquals(
+                0,
+                CommandRun.withInput(new byte[1], "link", "write", journal.toString())
+                        .exitCode());
+        try (Forked source = a.start("link", "source", journal.toString(), "--listen", address);
+                JournalControl control = JournalControl.open(journal)) {
+            for (final String name : List.of("old", "new")) {
+                try (Forked sink =
+                        b.start("link", "sink", address, folder.resolve("copy").toString())) {
+                    sink.waitFor(() -> control.peers().stream()
+                            .anyMatch(peer -> peer.name().equals(name) && peer.durable() == 1));
+                    sink.interrupt();
+                }
+                assertEquals(0, control.replicated(2));
+                assertEquals(0, a.run("keys", "remove", name).exitCode());
+                a.trust("new", b, "--allow", "read:orders");
+            }
+            source.interrupt();
+        }
     }
 }

@@ -357,4 +357,14 @@ final class LinkCommandTest {
         assertEquals(
                 1, JSON.std.mapFrom(link("write", journal(), "--json").out()).get("next"));
     }
+
+    @Test
+    void shouldStartASinkWhoseHostNameDoesNotResolve() throws Exception {
+        final Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost\n");
+        final Map<String, String> environment = Map.of("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + hosts);
+        try (Forked sink = Forked.start(List.of(), environment, "link", "sink", FreePort.findAddress(), journal())) {
+            sink.waitFor(() -> sink.err().contains("until interrupted"));
+            sink.interrupt();
+        }
+    }
 }

@@ -696,4 +696,40 @@ final class LinkTest {
         assertSame(origin, folder.resolve("deduplicated"));
         assertTrue(log.stream().noneMatch(line -> line.contains("repeats")), log::toString);
     }
+
+    @Test
+    void shouldEndABatchIfTheHandlerMovesOrClosesTheReader() throws Exception {
+        write(10);
+        final LinkReader reader = new LinkReader(origin, 0, kernels);
+        assertEquals(1, reader.poll((_, _, _, _) -> reader.seek(5)));
+        assertEquals(1, reader.poll((_, _, _, _) -> reader.close()));
+    }
+
+    @Test
+    void shouldUseTheSmallMtuOfASinkForAllStreams() throws Exception {
+        write(1);
+        final LinkSink.Options options =
+                new LinkSink.Options(folder.resolve("copy"), "copy", false, false, kept, log::add);
+        try (LinkSource source = source(origin, 0);
+                LinkSink sink = new LinkSink(context(), () -> SessionEndpoint.to("127.0.0.1", port, 1_216), options)) {
+            Turns.until(() -> hasAll(source, "copy"), source, sink);
+            driver.aeron()
+                    .countersReader()
+                    .forEach((value, id, label) ->
+                            assertTrue(!label.startsWith("snd-pos") || label.contains("mtu=1216"), label));
+        }
+    }
+
+    @Test
+    void shouldOpenAJournalThatAppearsLater() throws Exception {
+        write(5);
+        try (LinkSource source = source(origin, 0);
+                LinkSink late = sink("copy", false)) {
+            try (LinkSink first = sink("disk", false)) {
+                Turns.until(() -> hasAll(source, "disk"), source, first);
+            }
+            Files.move(folder.resolve("disk"), folder.resolve("copy"));
+            Turns.until(() -> hasAll(source, "copy"), source, late);
+        }
+    }
 }
