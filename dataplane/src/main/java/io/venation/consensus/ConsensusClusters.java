@@ -265,7 +265,7 @@ public final class ConsensusClusters implements Clusters, Protocol {
     @Override
     public void onTwoStates(final Certificate one, final Certificate other) {
         List.copyOf(members.values())
-                .forEach(member -> member.consensus.onAccusation(new Evidence.Contradiction(one, other)));
+                .forEach(member -> member.consensus.accuse(new Evidence.Contradiction(one, other)));
     }
 
     @Override
@@ -459,8 +459,17 @@ public final class ConsensusClusters implements Clusters, Protocol {
 
         @Override
         public void onEvidence(final Evidence found) {
-            ledger.get().accuse(found.liar(), found.toBytes());
+            accuse(found);
             evidence.accept(found);
+        }
+
+        /** The ledger accepts two states only in their own epoch. Otherwise it would report this node for an invalid command. */
+        private void accuse(final Evidence found) {
+            if (!found.isAboutStates() || epoch.equals(ledger.get().history().latest())) {
+                ledger.get().accuse(found.liar(), found.toBytes());
+            } else {
+                after(END_MS, () -> accuse(found)); // ends with this member
+            }
         }
 
         @Override

@@ -20,7 +20,8 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Proves that a node has lied. Anyone can check it without other data. There is no valid evidence against an honest node. Immutable.
+ * Proves that a node has lied. Anyone can check it without other data. There is no valid evidence against an honest node, with one
+ * exception: it can sign two states if more than f members lie, or if its state machine is not deterministic. Immutable.
  */
 public sealed interface Evidence {
     /** Returns the node that has lied. */

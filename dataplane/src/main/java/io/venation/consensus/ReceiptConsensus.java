@@ -595,13 +595,18 @@ public class ReceiptConsensus implements Protocol {
         }
     }
 
-    /** Checks evidence from anywhere. If it is new, sends it to the other members. */
-    void onAccusation(final Evidence evidence) {
+    /** Checks evidence that the ledger of this node has found. If it is new, sends it to the other members. */
+    void accuse(final Evidence evidence) {
+        checks.begin(self);
+        onAccusation(evidence);
+    }
+
+    private void onAccusation(final Evidence evidence) {
         final Statement signed = evidence.signatures().getFirst().statement();
-        final boolean isOfEpoch = signed.network().equals(scope.network()) && signed.epoch() == scope.epoch();
         if (committee.members().contains(evidence.liar())
                 && !detector.proven().contains(evidence.liar())
-                && (evidence.isAboutVotes() || evidence.isAboutStates() && isOfEpoch)
+                && signed.network().equals(scope.network())
+                && (evidence.isAboutVotes() || evidence.isAboutStates() && signed.epoch() == scope.epoch())
                 && evidence.isContradiction()) {
             checks.check(evidence.signatures(), () -> detector.add(evidence));
         }

@@ -127,6 +127,15 @@ public final class EpochHistory {
         return epochs;
     }
 
+    /** Returns whether the members of an epoch trust each other. For an epoch after the latest one, returns the trust of the latest one. */
+    public Epoch.Trust trustIn(final long epoch) {
+        return epochs.reversed().stream()
+                .filter(each -> each.number() <= epoch)
+                .findFirst()
+                .orElse(epochs.getFirst())
+                .trust();
+    }
+
     /** Returns the proofs with which {@link #epochs} began, except the first one. */
     public List<EpochProof> proofs() {
         return proofs;

@@ -5,13 +5,13 @@ import io.venation.ledger.Epoch;
 import io.venation.ledger.StateProof;
 import io.venation.security.NodeId;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -91,7 +91,9 @@ final class LedgerMembersCommand implements Callable<Integer> {
         final int missingCount;
         try (NodeClient client = node.connect()) {
             status = Json.parse(client.status());
-            missingCount = approve ? approve(client, status) : next.isEmpty() ? 0 : replaceMembers(client, status);
+            missingCount = approve
+                    ? approve(client, status)
+                    : next.isEmpty() ? 0 : replaceMembers(client, NodeStatusText.nodes(status));
             proof = client.state(false); // the members of a later epoch may not have the state yet
         }
         print(proof, status);
@@ -148,24 +150,25 @@ final class LedgerMembersCommand implements Callable<Integer> {
                 Epoch.Trust.valueOf(change.get("trust").toString().toUpperCase(Locale.ROOT)));
     }
 
-    private int replaceMembers(final NodeClient client, final Map<String, Object> status) throws IOException {
+    private int replaceMembers(final NodeClient client, final List<Map<?, ?>> nodes) throws IOException {
         final Epoch.Trust nextTrust =
                 trust == null ? signers(client.state(false)).trust() : trust;
-        final List<NodeId> named = find(next, nextTrust, NodeStatusText.nodes(status));
+        final List<NodeId> named = find(next, nextTrust, nodes);
         final Epoch present = signers(client.state(false));
-        // A signature covers the order of the members. So use that of the present ones, or of a change that others have
-        // signed.
-        final List<NodeId> members = Stream.concat(
-                        Stream.of(present.members().stream().map(NodeId::of).toList()),
-                        changes(status).stream().map(LedgerMembersCommand::members))
-                .filter(known -> present.trust() == Epoch.Trust.NOBODY
-                        && Set.copyOf(known).equals(Set.copyOf(named)))
-                .findFirst()
-                .orElse(named);
+        final List<NodeId> own = present.members().stream().map(NodeId::of).toList();
+        final List<NodeId> members;
+        if (present.trust()
+                == Epoch.Trust.NOBODY) { // a signature covers the order, so all users must arrive at the same one
+            members = Set.copyOf(own).equals(Set.copyOf(named))
+                    ? own
+                    : named.stream()
+                            .sorted(Comparator.comparing(NodeId::digest))
+                            .toList();
+        } else {
+            members = named;
+        }
         final int missingCount = client.replaceMembers(members, nextTrust);
-        if (nextTrust == Epoch.Trust.NOBODY
-                && present.trust() == nextTrust
-                && present.members().equals(members.stream().map(NodeId::digest).toList())) {
+        if (nextTrust == Epoch.Trust.NOBODY && present.trust() == nextTrust && own.equals(members)) {
             Console.of(spec).error("this node no longer signs another change");
             return 0;
         }

@@ -35,6 +35,7 @@ import io.venation.node.Certificate;
 import io.venation.node.Host;
 import io.venation.node.Message;
 import io.venation.node.Signer;
+import io.venation.node.Statement;
 import io.venation.overlay.Member;
 import io.venation.receipt.Digest;
 import io.venation.security.DatagramKeys;
@@ -365,11 +366,20 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         plan.renew();
         node.lies().forEach((liar, evidence) -> {
             // the members of a named ledger could invent evidence against any node
-            if (!lies.isKnown(liar) && liar.equals(consensus.liar(evidence, Certificate::isValid))) {
+            if (!lies.isKnown(liar) && liar.equals(consensus.liar(evidence, this::counts))) {
                 lies.add(Evidence.parse(evidence));
             }
         });
         changes = changes();
+    }
+
+    /** Returns whether a signature can be evidence. Members that trust each other can make an honest one sign two states. */
+    private boolean counts(final Certificate signed) {
+        final Statement statement = signed.statement();
+        return statement.network().equals(founding.network())
+                && (statement.kind() != Statement.Kind.LEDGER
+                        || node.history().trustIn(statement.epoch()) == Epoch.Trust.NOBODY)
+                && signed.isValid();
     }
 
     /** Returns whether the members of the ledger do not trust each other, as far as this node knows. */
