@@ -161,6 +161,9 @@ final class FrameHolder {
 
     /** Frees all frames of other shards. Some can have arrived after the shard had changed. */
     void freeOthers() {
+        if (!frames.knowsLedger()) {
+            return;
+        }
         final ShardMap map = node.state().map();
         final List<Digest> others =
                 node.storedFrames(shard -> !node.isHolder(map.shards().get(shard)));

@@ -71,4 +71,9 @@ public interface FrameHost {
      * @param then  receives the digests. Never runs if a frame of the object is missing.
      */
     void marked(Digest marks, int shard, Consumer<Set<Digest>> then);
+
+    /** Returns whether the node has read a current state of the ledger since its start. Its saved one can be from a backup. */
+    default boolean knowsLedger() {
+        return true;
+    }
 }

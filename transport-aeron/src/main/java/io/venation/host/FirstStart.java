@@ -9,6 +9,7 @@ import io.venation.security.TrustedNode;
 import io.venation.security.TrustedNodes;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -36,6 +37,11 @@ final class FirstStart {
             }
             return known;
         }
+        if (directory.hasOldNetwork() && Files.exists(directory.frames().resolve(KeptFrames.MARKER))) {
+            throw new IOException(directory.path()
+                    + " contains the frames of the old key, which a new node would delete. Join in another"
+                    + " directory. Keep this one until `venation store verify` finds all files");
+        }
         if (directory.hasOldNetwork() && context.invitation == null) {
             throw new IOException(directory.path() + NEW_KEY);
         }
@@ -44,7 +50,8 @@ final class FirstStart {
         }
         final Founding founding;
         if (context.invitation == null || context.invitation.isForGuests()) {
-            founding = Founding.by(directory.keys().key().id().digest());
+            founding = requireNoOtherLedger(
+                    directory, Founding.by(directory.keys().key().id().digest()));
             if (context.invitation != null) { // the guest is alone in a network of its own
                 ask(context, List.of(), NodeClient::work);
                 directory.entry(context.invitation);
@@ -53,7 +60,11 @@ final class FirstStart {
                 knowOnly(directory, List.of());
             }
         } else {
-            founding = ask(context, List.of(Permission.MEMBER), client -> client.join(context));
+            founding = ask(
+                    context,
+                    List.of(Permission.MEMBER),
+                    client -> requireNoOtherLedger(directory, client.join(context)));
+            directory.forgetEntry();
             knowOnly(directory, List.of(inviter(context)));
         }
         directory.joinedWith(context.invitation);
@@ -84,6 +95,16 @@ final class FirstStart {
                         ? Overlay.stateOf(List.of(inviter(context)))
                         : Overlay.stateWith(state, inviter(context)));
         directory.joinedAgainWith(context.invitation);
+    }
+
+    /** The node would take its old epochs and its provisional writes into the new network. */
+    private static Founding requireNoOtherLedger(final NodeDirectory directory, final Founding founding)
+            throws IOException {
+        if (directory.hasLedgerOfAnother(founding)) {
+            throw new IOException(
+                    directory.path() + " contains the ledger of another network. Choose another directory with --dir");
+        }
+        return founding;
     }
 
     private static Member inviter(final NodeContext context) {

@@ -102,7 +102,11 @@ final class HolderPlan {
 
     private void plan(final long nowNs) {
         // Report removed nodes to the ledger. The node that has removed them may have stopped, or may have no store.
-        capacities.forEach((each, capacity) -> {
+        final Map<Digest, Long> known = new HashMap<>(capacities);
+        if (node.map() != null) { // the founder is a holder, even if it has never had a store
+            node.map().holders(0).forEach(holder -> known.putIfAbsent(holder, 0L));
+        }
+        known.forEach((each, capacity) -> {
             if (capacity != StoreLedger.LOST && owner.isRemoved(each) && reported.add(each)) {
                 node.submit(StoreCommand.lose(each), result -> {});
             }

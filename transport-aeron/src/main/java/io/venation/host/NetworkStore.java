@@ -102,6 +102,8 @@ final class NetworkStore implements FrameHost, StoreAccess {
     /** Height of the ledger after the start of this node. */
     private long startHeight = Long.MAX_VALUE;
 
+    private boolean knowsLedger;
+
     private CertifiedMap entries;
 
     /** Frames that are on their way from users to this disk. */
@@ -177,7 +179,6 @@ final class NetworkStore implements FrameHost, StoreAccess {
         final State state;
         try {
             state = savedState(directory);
-            requireFrames(state);
             damaged = new DamagedFrames(thread, directory, owner::onProblem);
             final FrameRestore restore = new FrameRestore(this, owner, thread, damaged);
             disk = new KeptFrames(this.directory, thread, damaged, restore::run, owner::onProblem);
@@ -206,11 +207,12 @@ final class NetworkStore implements FrameHost, StoreAccess {
      * Fails if this node has lost the frames for which it has signed. With an empty disk, it could otherwise confirm that a new holder has
      * everything.
      */
-    private void requireFrames(final State state) throws IOException {
-        if (isNeeded(state, self) && MappedFrameStore.suite(directory).isEmpty()) {
-            throw new IOException(
-                    "contains no store, but the network relies on the frames there. Start a new node in another"
-                            + " directory with a line from `venation node invite`. The other nodes copy the frames to it");
+    static void requireFrames(final NodeDirectory directory, final Digest node) throws IOException {
+        if (isNeeded(savedState(directory), node)
+                && MappedFrameStore.suite(directory.frames()).isEmpty()) {
+            throw new IOException(directory.frames()
+                    + ": contains no store, but the network relies on the frames there. Start a new node in another"
+                    + " directory with a line from `venation node invite`. The other nodes copy the frames to it");
         }
     }
 
@@ -247,6 +249,17 @@ final class NetworkStore implements FrameHost, StoreAccess {
             node.onLedger(entries::get);
             read = local;
         }
+        knowsLedger |= isCurrent();
+    }
+
+    /** Returns whether the durable shard map is at least as new as the ledger was at the start of this node. */
+    private boolean isCurrent() {
+        return read != null && read.height() >= startHeight && node.hasPersisted();
+    }
+
+    @Override
+    public boolean knowsLedger() {
+        return knowsLedger;
     }
 
     /** Makes a plan every few seconds, and as soon as the changes of the last one are complete. */
@@ -516,8 +529,7 @@ final class NetworkStore implements FrameHost, StoreAccess {
         holders.remove(self);
         Collections.shuffle(holders, host.random());
         order(holders, owner::isAlive, transfers::load);
-        final boolean isOnlyHolder =
-                holders.isEmpty() && read != null && read.height() >= startHeight && node.hasPersisted();
+        final boolean isOnlyHolder = holders.isEmpty() && isCurrent();
         reads.read(frame, found -> readFrom(holders, frame, found), bytes -> {
             if (bytes == null && !isOnlyHolder && System.nanoTime() - openedNs < connectNs) {
                 thread.after(READ_MS, () -> read(frame, startNs, then));

@@ -34,6 +34,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <pre>
  *   keys/              the key of the node and the trusted nodes, see {@link KeyDirectory}
  *   keys/invitations   32-byte key of all invitations that this node makes
+ *   keys/voted         the ledger in which this node has voted, and its id
  *   keys/joined        the join lines with which the node has joined; empty at a founder
  *   keys/epoch         last epoch of the ledger in which the node was a member
  *   ledger/            logs and state of the ledger
@@ -286,6 +287,20 @@ public final class NodeDirectory {
     private String joinedLines() throws IOException {
         final byte[] file = read(JOINED);
         return file == null ? "" : new String(file, StandardCharsets.US_ASCII);
+    }
+
+    /** Records that this node is no guest. */
+    void forgetEntry() throws IOException {
+        Files.deleteIfExists(path.resolve(ENTRY));
+    }
+
+    /** Returns whether a node of another network has used its ledger here. */
+    boolean hasLedgerOfAnother(final Founding founding) throws IOException {
+        final byte[] file = read(NETWORK);
+        return file != null
+                && Files.exists(ledger())
+                && !new String(file, StandardCharsets.US_ASCII)
+                        .startsWith(founding.founder() + " " + founding.nonce() + " ");
     }
 
     /** Ends the join lines that this node has printed. */

@@ -15,6 +15,8 @@ import org.agrona.ErrorHandler;
  * methods, except {@link #callHere}. In other classes, "the thread of the ledger" includes a guest during that method.
  */
 final class NodeThread implements AutoCloseable {
+    private static final ScopedValue<Boolean> INSIDE = ScopedValue.newInstance();
+
     /** Is the result of a call that the thread no longer runs. */
     static final class ClosedException extends IllegalStateException {
         private static final long serialVersionUID = 1L;
@@ -61,7 +63,7 @@ final class NodeThread implements AutoCloseable {
         this.afterEach = afterEach;
         this.errors = errors;
         executor = new ScheduledThreadPoolExecutor(
-                1, Thread.ofPlatform().daemon().name(name).factory());
+                1, work -> Thread.ofPlatform().daemon().name(name).unstarted(() -> runInside(work)));
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
@@ -178,5 +180,15 @@ final class NodeThread implements AutoCloseable {
     public void close() {
         end();
         executor.close();
+    }
+
+    /** Runs work for which the end of a node waits. */
+    static void runInside(final Runnable work) {
+        ScopedValue.where(INSIDE, true).run(work);
+    }
+
+    /** Returns whether the end of a node can wait for the current thread. */
+    static boolean isInside() {
+        return INSIDE.isBound() || Thread.currentThread() instanceof Guest;
     }
 }

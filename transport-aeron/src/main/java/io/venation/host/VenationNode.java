@@ -92,6 +92,8 @@ public final class VenationNode implements AutoCloseable {
     private final CountDownLatch started = new CountDownLatch(1);
     /** Opens when {@link #ledger} has its final value. */
     private final CountDownLatch ledgerStarted = new CountDownLatch(1);
+    /** Held while the node stops. */
+    private final Object closing = new Object();
     /** Only the thread of the node uses this field and the next one. */
     private Overlay overlay;
 
@@ -213,7 +215,9 @@ public final class VenationNode implements AutoCloseable {
     }
 
     private void start() throws IOException {
-        if (!context.usesStore) {
+        if (context.usesStore) { // before the overlay starts, so that the others see this node as gone
+            NetworkStore.requireFrames(directory, id);
+        } else {
             NetworkStore.requireUnused(directory, id);
         }
         directory.invitationKey(); // now, because two commands at once would make two
@@ -532,7 +536,7 @@ public final class VenationNode implements AutoCloseable {
     /** Reports an error. The log can be on the full disk that is the error. */
     private static void report(final ErrorHandler handler, final Throwable error) {
         try {
-            handler.onError(error);
+            NodeThread.runInside(() -> handler.onError(error));
         } catch (final RuntimeException e) {
             // the node continues without a log
         }
@@ -796,9 +800,15 @@ public final class VenationNode implements AutoCloseable {
         return stored.thenCompose(known -> thread.call(() -> currentStatus(known, selected)));
     }
 
-    /** Stops the node. The others notice it after some seconds. */
+    /** Stops the node. The others notice it after some seconds. In a callback of a node, the method returns before the node has stopped. */
     @Override
     public void close() {
-        CloseHelper.quietCloseAll(visitor, store, named, ledger, listener, peers, thread, host, lock);
+        if (NodeThread.isInside()) { // it would wait for itself
+            Thread.ofPlatform().daemon(false).name("close").start(this::close);
+            return;
+        }
+        synchronized (closing) {
+            CloseHelper.quietCloseAll(visitor, store, named, ledger, listener, peers, thread, host, lock);
+        }
     }
 }

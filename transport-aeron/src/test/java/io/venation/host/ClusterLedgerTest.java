@@ -698,4 +698,17 @@ final class ClusterLedgerTest {
         final LedgerState state = node.ledger().state();
         return state != null && state.epoch() == number;
     }
+
+    @Test
+    void shouldNotTakeItsLedgerIntoAnotherNetwork() throws Exception {
+        final int port = FreePort.find(PORT_COUNT);
+        final VenationNode old = launch("a", port, null);
+        put(old, "blue", true);
+        old.close();
+        NodeDirectory.withoutPassword(folder.resolve("a")).keys().rotate();
+        final Invitation line = launch("b", FreePort.find(PORT_COUNT), null).invite(DAY_MS);
+        final String problem =
+                assertThrows(IOException.class, () -> launch("a", port, line)).getMessage();
+        assertTrue(problem.contains("ledger of another network"), problem);
+    }
 }

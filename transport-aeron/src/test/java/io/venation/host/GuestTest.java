@@ -2,6 +2,7 @@ package io.venation.host;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -234,5 +235,16 @@ final class GuestTest {
         final String refusal =
                 assertThrows(IOException.class, () -> launchGuest(first)).getMessage();
         assertTrue(refusal.startsWith("this network is not public"), refusal);
+    }
+
+    @Test
+    void shouldEndItsVisitsAsAMember() throws Exception {
+        launchGuest(launchPublic()).close();
+        directory("guest").keys().rotate();
+        final VenationNode other = launch(new NodeContext(directory("other")).listen("127.0.0.1:0"));
+        final VenationNode member = launch(new NodeContext(directory("guest"))
+                .listen("127.0.0.1:0")
+                .invitation(other.invite(TimeUnit.HOURS.toMillis(1))));
+        assertNull(member.status().join().access());
     }
 }

@@ -253,10 +253,12 @@ final class NetworkStoreTest {
         assertTrue(problem.contains("contains a node that stores frames. Start it with --store."), problem);
     }
 
-    private void assertRefusedStart(final Path frames) {
+    private void assertRefusedStart(final Path frames) throws IOException {
+        final byte[] overlay = directory(2).state(VenationNode.OVERLAY);
         final String problem =
                 assertThrows(IOException.class, () -> launch(2, null)).getMessage();
         assertTrue(problem.startsWith(frames + ": contains no store, but the network relies on"), problem);
+        assertArrayEquals(overlay, directory(2).state(VenationNode.OVERLAY), "it has announced itself");
     }
 
     /** Verifies all copies. Each frame has an undamaged one. */
@@ -579,5 +581,51 @@ final class NetworkStoreTest {
             }
             assertArrayEquals(contents, read(node, put(node, contents)));
         }
+    }
+
+    /** The state of the node is from a backup, and its frames are newer. Then it gets a new key. */
+    @Test
+    void shouldKeepFramesThatItsSavedMapDoesNotName() throws Exception {
+        final VenationNode first = launch(1, null);
+        put(first, contents);
+        final Invitation line = first.invite(TimeUnit.HOURS.toMillis(1));
+        final VenationNode second = launch(2, line);
+        awaitHolders(second, 2);
+        second.close();
+        first.close();
+        final StoreMessage.State old =
+                new StoreMessage.State(ShardMap.first(3, List.of(first.id().digest())), 1, 1, null);
+        directory(2).state(NetworkStore.STATE, ProtocolHost.encode(new StoreCodec(), old));
+        try (VenationNode restored = launch(2, null)) {
+            assertEquals(frameCount(contents), restored.status().join().stored().frameCount());
+        }
+
+        directory(2).keys().rotate();
+        final String problem =
+                assertThrows(IOException.class, () -> launch(2, line)).getMessage();
+        assertTrue(problem.contains("frames of the old key"), problem);
+    }
+
+    @Test
+    void shouldBeginAStoreWithoutTheFounder() throws Exception {
+        final NodeContext founding = context(1, null);
+        founding.usesStore = false;
+        final VenationNode first = launch(founding);
+        final NodeContext joining = context(2, first.invite(TimeUnit.HOURS.toMillis(1)));
+        joining.usesStore = false;
+        final VenationNode second = launch(joining);
+        first.ledger().replaceMembers(List.of(second.id()));
+        while (second.ledger().state() == null || second.ledger().state().epoch() < 2) {
+            TimeUnit.MILLISECONDS.sleep(50);
+        }
+        first.close();
+        final NodeDirectory own = directory(2);
+        try (NodeClient operator = NodeClient.connect(second.address(), own.trustSelf(), own.keys())) {
+            operator.remove(first.id());
+        }
+        second.close();
+        await(
+                launch(2, null),
+                shard -> shard.holders().equals(List.of(second.id().digest())));
     }
 }

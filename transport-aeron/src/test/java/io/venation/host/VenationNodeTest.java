@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -385,5 +386,19 @@ class VenationNodeTest {
                 any, 0, Statement.Kind.DELIVERY, any, Payload.of(data).receiptId());
         final byte[] proof = new DeliveryProof(new Certificate(statement, List.of()), data).toBytes();
         assertThrows(IllegalArgumentException.class, () -> DeliveryProof.check(proof));
+    }
+
+    @Test
+    void shouldCloseFromACallback() throws Exception {
+        final CompletableFuture<VenationNode> launched = new CompletableFuture<>();
+        final CompletableFuture<Boolean> returned = new CompletableFuture<>();
+        launched.complete(VenationNode.launch(context("a").onBroadcast(broadcast -> {
+            launched.join().close();
+            returned.complete(true);
+        })));
+        launched.join().broadcast(new byte[1], DAY_MS);
+        returned.get(TIMEOUT_NS, TimeUnit.NANOSECONDS);
+        launched.join().close();
+        launch(context("a")); // the directory is free
     }
 }
