@@ -76,4 +76,12 @@ public interface FrameHost {
     default boolean knowsLedger() {
         return true;
     }
+
+    /** Returns the highest number that {@link #recordSweep} has received, or 0. */
+    default long recordedSweep() {
+        return 0;
+    }
+
+    /** Records the number of a sweep beside the frames, before the node uses it. A restored state of the node can have a lower one. */
+    default void recordSweep(final long sweep) {}
 }

@@ -84,7 +84,7 @@ public class StoreNode implements Protocol {
     public void onStart(final Message persisted) {
         state = (State) persisted;
         latest = state;
-        holder = new FrameHolder(this, frames, lowestSweep(state));
+        holder = new FrameHolder(this, frames, Math.max(lowestSweep(state), frames.recordedSweep()));
         if (state != null) {
             onState();
         }
@@ -106,6 +106,7 @@ public class StoreNode implements Protocol {
         final boolean isOld =
                 latest != null && (next.map().version() < latest.map().version() || next.sweep() < latest.sweep());
         if (next != latest && !isOld) { // after a restart, the ledger can be behind
+            frames.recordSweep(next.sweep());
             latest = next;
             host.persist(next, () -> {
                 state = next;

@@ -50,6 +50,17 @@ final class StoreNodeTest {
         private final Set<Digest> damaged = new TreeSet<>();
         private Host host;
         private boolean isFull;
+        private long recordedSweep;
+
+        @Override
+        public long recordedSweep() {
+            return recordedSweep;
+        }
+
+        @Override
+        public void recordSweep(final long next) {
+            recordedSweep = next;
+        }
 
         @Override
         public boolean hasRoom(final int count) {
@@ -215,6 +226,32 @@ final class StoreNodeTest {
         start(map);
         world.run(1_000);
 
+        sweepAgain(map);
+
+        nodes.subList(0, 3).forEach(node -> assertEquals(wanted, disks.get(node).frames));
+    }
+
+    /** The state of the first node is from a backup. Its disk has frames that arrived after the second sweep, so the marks lack them. */
+    @Test
+    void shouldKeepLaterFramesIfItRepeatsASweep() {
+        final List<Digest> frames = frames(20);
+        final ShardMap map =
+                map().next(new byte[LatticeFrame.LENGTH], List.of(new Shard(1, nodes.subList(0, 1), null, null)));
+        final Disk disk = disks.computeIfAbsent(nodes.getFirst(), key -> new Disk());
+        disk.frames.addAll(frames);
+        disk.recordedSweep = 2;
+        start(map);
+        world.run(1_000);
+
+        sweepAgain(map);
+
+        assertTrue(world.protocol(nodes.getFirst(), StoreNode.class).hasSwept(2));
+        assertEquals(Set.copyOf(frames), disk.frames);
+        assertEquals(2, disks.get(nodes.getLast()).recordedSweep);
+    }
+
+    /** Lets all nodes read a ledger that has the marks of the second sweep. */
+    private void sweepAgain(final ShardMap map) {
         final byte[] head = new byte[StoreHeadEncoder.BLOCK_LENGTH];
         final StoreHeadEncoder encoder = new StoreHeadEncoder()
                 .wrap(new UnsafeBuffer(head), 0)
@@ -224,8 +261,6 @@ final class StoreNodeTest {
         NodeTypes.put(encoder.marks(), nodes.getFirst());
         nodes.forEach(node -> world.protocol(node, StoreNode.class).onLedger(key -> head));
         world.run(MINUTE_MS);
-
-        nodes.subList(0, 3).forEach(node -> assertEquals(wanted, disks.get(node).frames));
     }
 
     @Test

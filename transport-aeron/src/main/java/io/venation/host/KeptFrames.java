@@ -19,9 +19,13 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -38,7 +42,10 @@ import java.util.stream.Stream;
 
 /** The frames that a node keeps on its disk for the network. One thread, that of the {@link NetworkStore}. */
 final class KeptFrames implements AutoCloseable {
-    /** Name of an empty file that marks the store of a node. The path is not enough, because a link or a mount can lead to the store. */
+    /**
+     * Name of a file that marks the store of a node. The path is not enough, because a link or a mount can lead to the store. It is empty,
+     * or contains the number of the last sweep.
+     */
     static final String MARKER = "of-network";
 
     /** Time in which a scrub verifies all frames, unless there are too many for {@link #SHORTEST_STEP_MS}. */
@@ -100,6 +107,8 @@ final class KeptFrames implements AutoCloseable {
     private boolean isReleasing;
 
     private Scrub scrub;
+    /** See {@link #recordedSweep}. */
+    private long sweep;
 
     /**
      * Opens the store.
@@ -135,6 +144,10 @@ final class KeptFrames implements AutoCloseable {
                 Files.createFile(directory.resolve(MARKER));
                 StoreFiles.PLAIN.forceDirectory(directory);
             }
+            final byte[] marker = Files.readAllBytes(directory.resolve(MARKER));
+            sweep = marker.length == Long.BYTES
+                    ? ByteBuffer.wrap(marker).order(ByteOrder.LITTLE_ENDIAN).getLong()
+                    : 0;
         } catch (final IOException e) {
             disk.close();
             throw e;
@@ -419,6 +432,28 @@ final class KeptFrames implements AutoCloseable {
 
     private Scrub scrubFromAnywhere() {
         return disk.scrub(Long.MAX_VALUE, ThreadLocalRandom.current().nextLong(disk.frameCount() + 1));
+    }
+
+    /** Returns the number of the last sweep that the store knows, or 0. */
+    long recordedSweep() {
+        return sweep;
+    }
+
+    /** Makes the number of a later sweep durable. */
+    void recordSweep(final long next) throws IOException {
+        if (next > sweep) {
+            final Path marker = directory.toPath().resolve(MARKER);
+            try (FileChannel channel = StoreFiles.open(marker, StandardOpenOption.WRITE)) {
+                StoreFiles.write(
+                        channel,
+                        ByteBuffer.allocate(Long.BYTES)
+                                .order(ByteOrder.LITTLE_ENDIAN)
+                                .putLong(0, next),
+                        0);
+                StoreFiles.PLAIN.force(marker, channel);
+            }
+            sweep = next;
+        }
     }
 
     @Override

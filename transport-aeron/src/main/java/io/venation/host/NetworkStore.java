@@ -258,6 +258,20 @@ final class NetworkStore implements FrameHost, StoreAccess {
     }
 
     @Override
+    public long recordedSweep() {
+        return disk.recordedSweep();
+    }
+
+    @Override
+    public void recordSweep(final long sweep) {
+        try {
+            disk.recordSweep(sweep);
+        } catch (final IOException e) { // a node with a failed disk must still follow the map, and give its shards away
+            owner.onProblem(directory + ": " + e.getMessage());
+        }
+    }
+
+    @Override
     public boolean knowsLedger() {
         return knowsLedger;
     }

@@ -628,4 +628,17 @@ final class NetworkStoreTest {
                 launch(2, null),
                 shard -> shard.holders().equals(List.of(second.id().digest())));
     }
+
+    @Test
+    void shouldRecordTheLastSweepBesideItsFrames() throws Exception {
+        try (VenationNode node = launch(1, null);
+                DistributedCAM cam = node.cam()) {
+            put(node, contents);
+            cam.sweep();
+            put(node, new byte[1]); // the holder knows the sweep then
+        }
+        final NetworkStore store = launch(1, null).requireStore();
+        assertEquals(2, store.recordedSweep());
+        assertEquals(Long.BYTES, Files.size(directory(1).frames().resolve(KeptFrames.MARKER)));
+    }
 }
