@@ -14,6 +14,7 @@ final class StrangerFaults {
      */
     record Pause(double rate, double behindS) {}
 
+    /** Commands to measure after this node has evidence against the leader. */
     private static final int PROVEN_COUNT = 10;
 
     private final VenationLedger ledger;
@@ -44,7 +45,7 @@ final class StrangerFaults {
         return new Pause(during / before, behindMs / 1e3);
     }
 
-    /** Lets the leader lie until this node has evidence against it, and for ten more commands. Returns the longest time of a command in s. */
+    /** Lets the leader lie until this node has evidence against it. Returns the seconds of the slowest command. */
     double letLeaderLie() throws IOException, InterruptedException {
         final int leader = otherLeader();
         ledger.lie(leader, true);

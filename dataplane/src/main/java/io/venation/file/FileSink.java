@@ -228,8 +228,8 @@ public final class FileSink {
             }
             Files.getFileAttributeView(temporary, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                     .setTimes(modified, null, null);
-            OpenDirectory.setMode(
-                    temporary, mode); // last, because the JDK must be able to read the file to set its time
+            // Set the mode last, because the JDK must read the file to set its time.
+            OpenDirectory.setMode(temporary, mode);
             channel.force(true);
             channel.close();
             rename();

@@ -86,8 +86,8 @@ public final class TargetFileTree implements AutoCloseable {
                 origin.require(this.root.place(name), this.root.path(name));
             }
             rootMode = isFile || top.length > 0 ? WRITABLE : allowWriting(this.root);
-            FileChannel.open(this.root.place(), StandardOpenOption.READ)
-                    .close(); // otherwise it cannot be forced at the end
+            // Fail now if the root is unreadable. The force at the end must open it.
+            FileChannel.open(this.root.place(), StandardOpenOption.READ).close();
             temporaries = new TemporaryFiles(this.root, isFile ? null : top);
         } catch (final IOException e) {
             this.root.close();
@@ -305,9 +305,9 @@ public final class TargetFileTree implements AutoCloseable {
         if (path != null && !Files.isDirectory(parent(path).place(path.getFileName()), LinkOption.NOFOLLOW_LINKS)) {
             throw conflict(path, "is not a directory any more");
         }
+        // Open the channel first, because the new mode can forbid reading.
         try (OpenDirectory directory = root.below(path);
-                FileChannel channel = FileChannel.open(
-                        directory.place(), StandardOpenOption.READ)) { // the mode can forbid this later
+                FileChannel channel = FileChannel.open(directory.place(), StandardOpenOption.READ)) {
             Files.getFileAttributeView(directory.place(), BasicFileAttributeView.class)
                     .setTimes(modified, null, null);
             directory.setMode(mode);

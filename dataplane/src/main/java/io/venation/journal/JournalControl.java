@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -103,7 +102,7 @@ public final class JournalControl implements AutoCloseable {
             throws IOException {
         this.directory = directory;
         this.header = header;
-        fileKey = fileKey();
+        fileKey = StoreFiles.fileKey(directory.resolve(NAME));
         memory = channel.map(mode, 0, LENGTH, arena);
     }
 
@@ -174,11 +173,6 @@ public final class JournalControl implements AutoCloseable {
         return control;
     }
 
-    private Object fileKey() throws IOException {
-        return Files.readAttributes(directory.resolve(NAME), BasicFileAttributes.class)
-                .fileKey();
-    }
-
     /**
      * Returns whether this process can write the file.
      *
@@ -195,16 +189,7 @@ public final class JournalControl implements AutoCloseable {
      * @throws IOException    if it cannot be read.
      */
     public void requireInPlace() throws IOException {
-        Object current = null;
-        try {
-            current = fileKey();
-        } catch (final NoSuchFileException e) {
-            // deleted
-        }
-        if (!fileKey.equals(current)) {
-            throw new StoreException(
-                    directory, "was deleted or replaced while this process used it. Start the command again");
-        }
+        StoreFiles.requireInPlace(directory.resolve(NAME), fileKey);
     }
 
     /**

@@ -197,7 +197,7 @@ public final class JournalRepair implements AutoCloseable {
                 : reported;
     }
 
-    /** Removes a header with the chain head of the other site, unless the receipts prove it. No later repair would doubt it. */
+    /** Removes a header with the chain head of the other site, unless the receipts prove it. Otherwise later repairs would trust it. */
     private void dropForeignHeader() throws IOException {
         if (segment != NO_SEGMENT && hasNewHeader && hasForeignHead && reader.hasSegment(segment)) {
             reader.reopen();

@@ -215,8 +215,8 @@ public final class EpochHistory {
     }
 
     /**
-     * Returns whether another history continues the epochs before a recovery in this one, and rejects the recovery. A history that former
-     * members have invented does not continue them.
+     * Returns whether the signer of a recovery in this history has missed a change of members. The other history must continue the epochs
+     * before the recovery, and reject the recovery. A history that former members have invented does not continue these epochs.
      */
     boolean hasMissedChange(final EpochHistory other, final Recovery recovery) {
         int index = epochs.indexOf(recovery.next()) - 1;

@@ -101,8 +101,8 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     }
 
     /**
-     * Returns a function that checks evidence, for {@link #machine}. Two states count only in their own epoch, and only if its members do not
-     * trust each other. In a cluster, a lost log can make an honest member sign two.
+     * Returns a function that checks evidence, for {@link #machine}. Two states count only in their own epoch, and only if its members
+     * trust nobody. On Aeron Cluster, an honest member can sign two states after it has lost its log.
      */
     final Function<byte[], Digest> liarsOf(final EpochHistory history, final Epoch epoch) {
         final Predicate<Statement> counts = signed -> signed.kind() != Statement.Kind.LEDGER

@@ -329,8 +329,8 @@ public class ProvisionalWrites {
         if (!isChanged || saving != null) {
             return;
         }
-        // If the disk is full, a later call tries again. So record first: a counted root that roots() lacks would be
-        // freed until then.
+        // Record the states first, because this can fail on a full disk. If the new root existed already,
+        // the node would free it before the next attempt.
         states.record(); // the writes replace its values, so a restart needs both
         final Digest root = entries.root();
         store.pin(address(root));

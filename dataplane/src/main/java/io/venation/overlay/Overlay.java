@@ -50,7 +50,7 @@ public final class Overlay implements Protocol {
     private static final long GONE_NS = TimeUnit.DAYS.toNanos(7);
 
     private static final long PERSIST_MS = 10_000;
-    /** Longest time until the node writes a new peer or a removal. After a restart, it refuses unknown nodes, and must refuse removed ones. */
+    /** Longest time until the node writes a new peer or a removal. After a restart, it needs both to accept the right nodes. */
     private static final long PERSIST_SOON_MS = 500;
     /** Shortest time between two comparisons. News is often on its way, and makes them unnecessary. */
     private static final long COMPARE_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -470,7 +470,7 @@ public final class Overlay implements Protocol {
         });
     }
 
-    /** Learns from another node. That node may lie, so a live member, or one that has returned, is only suspected if it is said to be gone. */
+    /** Learns from another node, which may lie. If it reports a live or returned member as gone, this node only suspects the member. */
     private void hear(final Member member) {
         final Member known = members.find(member.node());
         final boolean isLive =

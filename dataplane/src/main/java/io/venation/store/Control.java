@@ -20,11 +20,8 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 
 /**
  * Accesses the mapped control file; see {@link ControlLayout}. Each value has one writer: the store's writer, or the
@@ -51,7 +48,7 @@ final class Control implements AutoCloseable {
             throws IOException {
         this.header = header;
         this.path = path;
-        fileKey = fileKey(path);
+        fileKey = StoreFiles.fileKey(path);
         memory = channel.map(
                 isWritable ? FileChannel.MapMode.READ_WRITE : FileChannel.MapMode.READ_ONLY, 0, LENGTH, arena);
     }
@@ -119,21 +116,9 @@ final class Control implements AutoCloseable {
         }
     }
 
-    private static Object fileKey(final Path path) throws IOException {
-        return Files.readAttributes(path, BasicFileAttributes.class).fileKey();
-    }
-
-    /** Throws if the directory of the store was deleted or replaced. Open files would still accept writes. */
+    /** Throws if the directory of the store was deleted or replaced. */
     void requireInPlace() throws IOException {
-        try {
-            if (fileKey == null || fileKey.equals(fileKey(path))) {
-                return;
-            }
-        } catch (final NoSuchFileException _) {
-            // deleted
-        }
-        throw new StoreException(
-                path.getParent(), "was deleted or replaced while this process used it. Start the command again");
+        StoreFiles.requireInPlace(path, fileKey);
     }
 
     /** Returns the header, which identifies the store. */

@@ -166,6 +166,7 @@ final class FrameRemoval {
 
     /** Frees the space of all free slots, because a full disk needs it. Returns false if there are none. */
     boolean makeRoom() {
+        journal.requireInPlace();
         finish();
         segments.release(state.free);
         return state.free.count() > 0;

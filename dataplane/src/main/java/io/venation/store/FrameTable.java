@@ -74,6 +74,7 @@ final class FrameTable implements AutoCloseable {
     }
 
     private void replaceIndex(final long places) throws IOException {
+        control.requireInPlace();
         final SlotIndex old = index;
         final SlotIndex next = SlotIndex.create(directory, header, old.generation() + 1, places, segments);
         old.copyTo(next);

@@ -387,6 +387,11 @@ final class Journal implements AutoCloseable {
         isComplete = true;
     }
 
+    /** Writes the same bytes of some records again. */
+    void rewrite(final long from, final long to) throws IOException {
+        StoreFiles.rewrite(channel, offset(from), offset(to) - offset(from));
+    }
+
     /** Forces all records that were appended before the call. */
     void force(final StoreFiles files) throws IOException {
         files.force(path, channel);
@@ -420,10 +425,5 @@ final class Journal implements AutoCloseable {
         } catch (final IOException e) {
             throw new java.io.UncheckedIOException(e);
         }
-    }
-
-    /** Writes the same bytes of some records again. */
-    void rewrite(final long from, final long to) throws IOException {
-        StoreFiles.rewrite(channel, offset(from), offset(to) - offset(from));
     }
 }

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
  * {@link #awaitDurable} may run on others.
  */
 final class JournalWriter implements AutoCloseable {
+    private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
     /**
      * Minimum number of records between marks. After a crash, recovery verifies at most this many forced frames again.
      */
@@ -36,6 +37,9 @@ final class JournalWriter implements AutoCloseable {
 
     private Journal journal;
     private long lastMark;
+    /** Time of the last change. */
+    private long changedNs;
+
     private volatile long position;
     private volatile long durablePosition;
     private volatile IOException failure;
@@ -84,14 +88,14 @@ final class JournalWriter implements AutoCloseable {
 
     /** Allocates space for records and a mark. Appending them then cannot fail. */
     void ensureRoom(final int count) throws IOException {
-        requireInPlaceAfterForce();
+        requireInPlaceAfterPause();
         journal.ensureRoom(count + 1);
     }
 
     /** Does the same for records that free space. On a full disk, they use the reserve of the journal. */
     void ensureRoomToFree(final int count) {
         checkWritable();
-        requireInPlaceAfterForce();
+        requireInPlaceAfterPause();
         try {
             journal.ensureRoomToFree(count + 1);
         } catch (final IOException e) {
@@ -207,11 +211,13 @@ final class JournalWriter implements AutoCloseable {
         }
     }
 
-    /** Checks the directory before the first change after a force. A long time can have passed, and changes open files by their paths. */
-    private void requireInPlaceAfterForce() {
-        if (journal.end() == durablePosition) {
+    /** Checks the directory before the first change after a force or a pause, because changes can open files by their paths. */
+    private void requireInPlaceAfterPause() {
+        final long nowNs = System.nanoTime();
+        if (journal.end() == durablePosition || nowNs - changedNs > PAUSE_NS) {
             requireInPlace();
         }
+        changedNs = nowNs;
     }
 
     /** Throws, now and at all later changes, if the directory was deleted or replaced. */

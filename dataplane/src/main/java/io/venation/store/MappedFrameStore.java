@@ -41,7 +41,7 @@ import java.util.UUID;
  * has returned survives a killed process; {@link Durability} determines when it survives a loss of power.
  *
  * <p>After warm-up, {@code get} allocates nothing, nor does a {@code put} of frames that are adjacent in memory. For
- * other frames, the JDK's gathering write allocates about 48 bytes per frame. A force and the first change after it allocate too,
+ * other frames, the JDK's gathering write allocates about 48 bytes per frame. A force and the first change after it or after a pause allocate too,
  * because they check that the directory was not deleted or replaced.
  *
  * <p>If a force or a write to the journal fails, the store refuses all further writes, because the contents of the disk
@@ -435,6 +435,7 @@ public final class MappedFrameStore implements LocalStore {
      */
     public boolean releaseSpace(final int limit) {
         assert owner.check();
+        journal.requireInPlace();
         removal.finish();
         return allocator.releaseFree(limit);
     }

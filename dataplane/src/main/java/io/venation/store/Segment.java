@@ -189,6 +189,15 @@ final class Segment implements AutoCloseable {
         return open;
     }
 
+    /** Writes the same bytes before the frames again. */
+    void rewriteTables() throws IOException {
+        StoreFiles.rewrite(channel(), 0, framesOffset);
+    }
+
+    void rewriteFrame(final int slot) throws IOException {
+        StoreFiles.rewrite(channel(), framesOffset + (long) slot * LatticeFrame.LENGTH, LatticeFrame.LENGTH);
+    }
+
     @Override
     public void close() {
         arena.close();
@@ -199,14 +208,5 @@ final class Segment implements AutoCloseable {
                 throw new java.io.UncheckedIOException(e);
             }
         }
-    }
-
-    /** Writes the same bytes before the frames again. */
-    void rewriteTables() throws IOException {
-        StoreFiles.rewrite(channel(), 0, framesOffset);
-    }
-
-    void rewriteFrame(final int slot) throws IOException {
-        StoreFiles.rewrite(channel(), framesOffset + (long) slot * LatticeFrame.LENGTH, LatticeFrame.LENGTH);
     }
 }

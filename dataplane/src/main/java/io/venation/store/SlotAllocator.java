@@ -50,6 +50,7 @@ final class SlotAllocator {
             freeRetired();
         }
         while (segments.slotCount() < state.slotCount + Math.max(0, count - state.free.count())) {
+            control.requireInPlace();
             segments.create(hasHugePages);
         }
     }

@@ -6,10 +6,12 @@ import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 
 /**
  * Opens, reads, writes and replaces the files of stores and journals. All forces to disk go through this class. Any
@@ -198,5 +200,23 @@ public class StoreFiles {
             read(channel, part.clear().limit((int) Math.min(part.capacity(), length - done)), offset + done);
             write(channel, part.flip(), offset + done);
         }
+    }
+
+    /** Returns the identity of a file, for {@link #requireInPlace}. */
+    public static Object fileKey(final Path file) throws IOException {
+        return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+    }
+
+    /** Throws if the directory of a file was deleted or replaced. Open files would still accept writes. A null key always passes. */
+    public static void requireInPlace(final Path file, final Object fileKey) throws IOException {
+        try {
+            if (fileKey == null || fileKey.equals(fileKey(file))) {
+                return;
+            }
+        } catch (final NoSuchFileException _) {
+            // deleted
+        }
+        throw new StoreException(
+                file.getParent(), "was deleted or replaced while this process used it. Start the command again");
     }
 }

@@ -28,8 +28,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -718,15 +720,20 @@ class StoreFaultsTest extends StoreFixture {
         }
     }
 
-    @Test
-    void shouldNotWriteIntoAStoreThatHasReplacedItsOwn() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotWriteIntoAStoreThatHasReplacedItsOwn(final boolean hasUnforcedChanges) throws IOException {
         final Path other = folder.resolve("other");
         MappedFrameStore.open(other, kernels, options(), listener, UnforcedFiles.INSTANCE)
                 .close();
         final MappedFrameStore store = open();
+        if (hasUnforcedChanges) {
+            put(store, 999);
+        }
         Files.move(directory, folder.resolve("old"));
         Files.move(other, directory);
-        assertMessage(assertThrows(UncheckedIOException.class, () -> put(store, 1_000)), "deleted or replaced");
+        final Executable puts = () -> IntStream.range(1_000, 1_000 + COUNT).forEach(number -> put(store, number));
+        assertMessage(assertThrows(UncheckedIOException.class, puts), "deleted or replaced");
         assertThrows(UncheckedIOException.class, store::close);
         try (MappedFrameStore again = open()) {
             assertEquals(0, again.frameCount());

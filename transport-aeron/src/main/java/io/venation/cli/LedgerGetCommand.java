@@ -59,8 +59,8 @@ final class LedgerGetCommand implements Callable<Integer> {
         final MapProof found;
         final NavigableMap<byte[], byte[]> provisional;
         try (NodeClient client = node.connect()) {
-            provisional = LedgerText.provisional(
-                    client, !latest && proof == null, keyBytes); // first: a merge moves them to the state
+            // Read the provisional writes first, because a merge moves them into the state.
+            provisional = LedgerText.provisional(client, !latest && proof == null, keyBytes);
             found = MapProof.of(latest ? client.latest(keyBytes, false) : client.state(false), keyBytes, client::frame);
             if (proof != null) {
                 Files.write(proof, node.prove(client, found));

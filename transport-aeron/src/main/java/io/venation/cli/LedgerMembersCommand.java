@@ -157,8 +157,8 @@ final class LedgerMembersCommand implements Callable<Integer> {
         final Epoch present = signers(client.state(false));
         final List<NodeId> own = present.members().stream().map(NodeId::of).toList();
         final List<NodeId> members;
-        if (present.trust()
-                == Epoch.Trust.NOBODY) { // a signature covers the order, so all users must arrive at the same one
+        // A signature covers the order of the members, so all users must choose the same order.
+        if (present.trust() == Epoch.Trust.NOBODY) {
             members = Set.copyOf(own).equals(Set.copyOf(named))
                     ? own
                     : named.stream()

@@ -49,8 +49,8 @@ final class LedgerScanCommand implements Callable<Integer> {
         final Console console = Console.of(spec);
         final byte[] start = LedgerText.key(spec, prefix);
         try (NodeClient client = node.connect()) {
-            final NavigableMap<byte[], byte[]> provisional =
-                    LedgerText.provisional(client, !latest, start); // first: a merge moves them to the state
+            // Read the provisional writes first, because a merge moves them into the state.
+            final NavigableMap<byte[], byte[]> provisional = LedgerText.provisional(client, !latest, start);
             final CertifiedMap map = new CertifiedMap(
                     (latest ? client.latest(start, true) : client.state(false)).state(), client::frame);
             LedgerText.scan(

@@ -232,8 +232,8 @@ final class SnapshotSyncCommand extends StorageCommand {
                 for (boolean isAgain = false; ; isAgain = true) {
                     try {
                         if (isAgain && store.followed(peer.followed.storeId()).isPresent()) {
-                            root = root.filter(
-                                    peer.followed.roots()::containsKey); // SOURCE may have removed the snapshot
+                            // SOURCE may have removed the snapshot
+                            root = root.filter(peer.followed.roots()::containsKey);
                         }
                         return follow(peer.followed, store, peer.suite, root, peer.sources::report);
                     } catch (final SessionException e) {

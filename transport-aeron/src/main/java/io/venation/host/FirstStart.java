@@ -26,7 +26,7 @@ final class FirstStart {
 
     /**
      * Returns how the network of a node began. Founds or joins one if the node is new. A service or a container starts with the
-     * same options each time, so a node ignores the line with which it has joined.
+     * same options each time, so a node ignores the lines with which it has joined. It accepts a new line of its own network.
      */
     static Founding foundOrJoin(final NodeContext context) throws IOException {
         final NodeDirectory directory = context.directory;
@@ -37,15 +37,15 @@ final class FirstStart {
             }
             return known;
         }
-        if (directory.hasOldNetwork() && Files.exists(directory.frames().resolve(KeptFrames.MARKER))) {
-            throw new IOException(directory.path()
-                    + " contains the frames of the old key, which a new node would delete. Join in another"
-                    + " directory. Keep this one until `venation store verify` finds all files");
-        }
-        if (directory.hasOldNetwork() && context.invitation == null) {
-            throw new IOException(directory.path() + NEW_KEY);
-        }
         if (directory.hasOldNetwork()) {
+            if (Files.exists(directory.frames().resolve(KeptFrames.MARKER))) {
+                throw new IOException(directory.path()
+                        + " contains the frames of the old key, which a new node would delete. Join in another"
+                        + " directory. Keep this one until `venation store verify` finds all files");
+            }
+            if (context.invitation == null) {
+                throw new IOException(directory.path() + NEW_KEY);
+            }
             directory.forgetInvitations();
         }
         final Founding founding;

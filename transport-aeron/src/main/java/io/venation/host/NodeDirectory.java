@@ -34,9 +34,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <pre>
  *   keys/              the key of the node and the trusted nodes, see {@link KeyDirectory}
  *   keys/invitations   32-byte key of all invitations that this node makes
- *   keys/voted         the ledger in which this node has voted, and its id
  *   keys/joined        the join lines with which the node has joined; empty at a founder
  *   keys/epoch         last epoch of the ledger in which the node was a member
+ *   keys/voted         id of the ledger, and the node id with which this node has voted there
  *   ledger/            logs and state of the ledger
  *   frames/            frames that the node stores for the network
  *   network            how the network began, and the id with which this node has joined it
@@ -49,7 +49,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   lock               locked by the system while the node runs
  * </pre>
  *
- * <p>A named ledger has its own {@code keys/epoch}, {@code ledger/}, {@code epochs}, {@code consensus} and {@code evidence/}. Their names end
+ * <p>A named ledger has its own {@code keys/epoch}, {@code keys/voted}, {@code ledger/}, {@code epochs}, {@code consensus} and
+ * {@code evidence/}. Their names end
  * with its name and the start of its id, for example {@code ledger-paris-5f1c09a2b7e3d481/}.
  *
  * <p>Except for changes of these states, each file is replaced as a whole. Any thread.

@@ -175,20 +175,20 @@ final class NodeThread implements AutoCloseable {
         failWaiting();
     }
 
+    /** Runs work for which {@link VenationNode#close} waits. See {@link #isInside}. */
+    static void runInside(final Runnable work) {
+        ScopedValue.where(INSIDE, true).run(work);
+    }
+
+    /** Returns whether {@link VenationNode#close} could wait for the current thread, and so for itself. */
+    static boolean isInside() {
+        return INSIDE.isBound() || Thread.currentThread() instanceof Guest;
+    }
+
     /** Waits for the current action of this thread, but not for that of a guest. No later action runs. */
     @Override
     public void close() {
         end();
         executor.close();
-    }
-
-    /** Runs work for which the end of a node waits. */
-    static void runInside(final Runnable work) {
-        ScopedValue.where(INSIDE, true).run(work);
-    }
-
-    /** Returns whether the end of a node can wait for the current thread. */
-    static boolean isInside() {
-        return INSIDE.isBound() || Thread.currentThread() instanceof Guest;
     }
 }

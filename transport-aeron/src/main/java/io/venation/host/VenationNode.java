@@ -192,7 +192,7 @@ public final class VenationNode implements AutoCloseable {
                 node.start();
                 return node;
             } catch (final IOException | RuntimeException e) {
-                node.close();
+                node.stop();
                 throw e;
             }
         } catch (final IOException | RuntimeException e) {
@@ -463,7 +463,7 @@ public final class VenationNode implements AutoCloseable {
      */
     public String failure() {
         if (failure == null && hasNewKey()) {
-            failure = directory.path() + FirstStart.NEW_KEY;
+            failure = directory.path() + FirstStart.NEW_KEY + (context.usesStore ? " --store --dir NEW_DIR" : "");
         }
         return failure == null && context.usesStore && ledger != null && ledger.trustsNobody() ? NO_STORE : failure;
     }
@@ -804,9 +804,13 @@ public final class VenationNode implements AutoCloseable {
     @Override
     public void close() {
         if (NodeThread.isInside()) { // it would wait for itself
-            Thread.ofPlatform().daemon(false).name("close").start(this::close);
-            return;
+            Thread.ofPlatform().daemon(false).name("close").start(this::stop);
+        } else {
+            stop();
         }
+    }
+
+    private void stop() {
         synchronized (closing) {
             CloseHelper.quietCloseAll(visitor, store, named, ledger, listener, peers, thread, host, lock);
         }

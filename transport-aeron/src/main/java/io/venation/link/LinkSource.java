@@ -203,8 +203,9 @@ public final class LinkSource implements Agent, AutoCloseable {
         report("sink " + name + ": connected");
         if (session.node() != null && !control.isCopy()) { // a site that a user has renamed must not count twice
             final TrustedNodes trusted = context.nodes().keys().trustedOrNone();
+            // If the file of trusted nodes is unreadable, it lacks this sink too.
             control.peers().stream()
-                    .filter(peer -> trusted.find(peer.name()) == null)
+                    .filter(peer -> trusted.find(name) != null && trusted.find(peer.name()) == null)
                     .forEach(peer -> peer.durable(0, peer.heardMs()));
         }
         return control.peer(name);

@@ -107,11 +107,16 @@ final class ServerSession extends Session {
         progressed();
     }
 
-    /** Returns the MTU of the server, or 0. A client with an unusually small one knows a limit of the line, so that one counts too. */
+    /** Returns the MTU for this client, or 0 for the default. If the client's MTU is below the default, returns the smaller of both. */
     private int mtu() {
         final int own = server.mtu();
         final int asked = image.mtuLength();
-        return asked < ChannelProfile.NETWORK_MTU_IPV6 && (own == 0 || asked < own) ? asked : own;
+        final String client = image.sourceIdentity();
+        final boolean isIpv6 = client.indexOf(':') != client.lastIndexOf(':');
+        return asked < (isIpv6 ? ChannelProfile.NETWORK_MTU_IPV6 : ChannelProfile.NETWORK_MTU)
+                        && (own == 0 || asked < own)
+                ? asked
+                : own;
     }
 
     private String framesChannel(final int port) {

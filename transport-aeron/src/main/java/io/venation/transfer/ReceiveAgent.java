@@ -8,18 +8,26 @@ import io.venation.session.SessionEndpoint;
 import io.venation.session.SessionException;
 import io.venation.session.SessionServer;
 import io.venation.store.MappedFrameStore;
+import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentTerminationException;
+import org.agrona.concurrent.NanoClock;
 
 /** Receives transfers on one endpoint. One thread drives {@link #doWork()}. */
 public final class ReceiveAgent implements Agent, AutoCloseable {
+    /** Time for the last sender to receive its error, after the store has failed. */
+    private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(2);
+
     /** The receiver refuses more simultaneous senders. */
     private static final int SENDER_LIMIT = 256;
 
     private final VerifyPool pool;
     private final SessionServer server;
     private final StoreSpace space;
+    private final NanoClock clock;
+    /** The last time at which the store worked, or a transfer used it. */
+    private long usableNs;
 
     /**
      * Opens the subscriptions.
@@ -40,6 +48,8 @@ public final class ReceiveAgent implements Agent, AutoCloseable {
             case final ReceiveOptions.Inbox inbox -> TemporaryFiles.removeAbandoned(inbox.root());
             case ReceiveOptions.Store _ -> {}
         }
+        clock = context.clock();
+        usableNs = clock.nanoTime();
         space = new StoreSpace(
                 options.target() instanceof ReceiveOptions.Store(MappedFrameStore store, Suite _) ? store : null);
         try {
@@ -69,7 +79,9 @@ public final class ReceiveAgent implements Agent, AutoCloseable {
      */
     @Override
     public int doWork() {
-        if (space.isOver()) {
+        if (!space.isOver()) {
+            usableNs = clock.nanoTime();
+        } else if (clock.nanoTime() - usableNs > LINGER_NS) {
             final SessionException failure =
                     new SessionException("a write to the store has failed. Start the command again");
             throw new AgentTerminationException(failure.getMessage(), failure);

@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
@@ -464,9 +465,17 @@ final class ObjectTransferTest {
             assertNull(link.send(source).failure());
             IoUtil.delete(folder.resolve("deleted").toFile(), false);
             try (SendAgent sender = link.sender(source)) {
-                assertThrows(AgentTerminationException.class, () -> Turns.until(() -> false, sender, link.receiver));
-                assertFalse(link.lastReceived().ok());
+                Turns.until(() -> sender.summary() != null, sender, link.receiver);
+                assertTrue(
+                        sender.summary().failure().contains("deleted or replaced"),
+                        sender.summary().failure());
             }
+            assertThrows(AgentTerminationException.class, () -> {
+                for (int second = 0; second < 10; second++) {
+                    link.nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+                    link.receiver.doWork();
+                }
+            });
         } finally {
             CloseHelper.quietClose(deleted);
         }
