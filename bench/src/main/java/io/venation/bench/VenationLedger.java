@@ -1,6 +1,5 @@
 package io.venation.bench;
 
-import java.nio.file.Files;
 import io.venation.cli.Interruption;
 import io.venation.host.Invitation;
 import io.venation.host.NodeClient;
@@ -19,6 +18,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +41,7 @@ final class VenationLedger implements MeasuredLedger {
     private static final long POLL_MS = 5;
     /** Ends the name of a file beside the directory of a member. The member lies while it exists. */
     private static final String LIE = ".lie";
+
     private static final long INVITATION_MS = TimeUnit.HOURS.toMillis(1);
 
     /** Has no state, and the result of each command is empty. */
