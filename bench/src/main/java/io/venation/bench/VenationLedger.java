@@ -211,7 +211,7 @@ final class VenationLedger implements MeasuredLedger {
 
     /** Returns whether this node has evidence against a member. */
     boolean isProven(final int member) {
-        return node.ledger().lies().containsKey(ids.get(member).digest());
+        return node.status().join().lies().containsKey(ids.get(member).digest());
     }
 
     MemberProcesses processes() {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,13 +60,14 @@ final class ExtraCopiesTest {
         final Digest frame = Digest.of(bytes);
         final KeyDirectory keys = new KeyDirectory(NodeDirectory.keysIn(folder), new char[0]);
         final NodeDirectory directory = new NodeDirectory(folder, keys);
-        final Path moved = folder.resolve("moved");
+        final Path obstacle = directory.copies().resolve("segment-00000000.new");
         final BlockingQueue<Throwable> errors = new LinkedBlockingQueue<>();
         try (ExtraCopies copies = new ExtraCopies(directory, 1, errors::add)) {
             copies.onOpen(message -> sent.add(new MessageHeaderDecoder()
                     .wrap(new UnsafeBuffer(message), 0)
                     .templateId()));
-            Files.move(directory.copies(), moved); // the store cannot make a file for the frame
+            Files.createFile(
+                    Files.createDirectory(obstacle).resolve("file")); // the store cannot make a file for the frame
             for (int i = 0; i < 2; i++) {
                 assertEquals(ListFramesDecoder.TEMPLATE_ID, sent.take());
                 receiveList(copies, frame);
@@ -75,7 +77,7 @@ final class ExtraCopiesTest {
                         List.of(new FrameAnswer(frame, bytes)));
                 if (i == 0) {
                     errors.take();
-                    Files.move(moved, directory.copies());
+                    IoUtil.delete(obstacle.toFile(), false);
                 }
             }
             assertEquals(ListFramesDecoder.TEMPLATE_ID, sent.take());
