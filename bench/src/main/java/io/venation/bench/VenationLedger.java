@@ -132,7 +132,14 @@ final class VenationLedger implements MeasuredLedger {
                 .listen(address)
                 .invitation(joinLine.isEmpty() ? null : Invitation.parse(joinLine))
                 .ledger(store -> hasMap ? new OrderedMap(store) : new Nothing(new OrderedMap(store)))
-                .onError(Throwable::printStackTrace));
+                .onError(VenationLedger::report));
+    }
+
+    /** Prints an error, except that a member has lied: the benchmark has told it to. */
+    private static void report(final Throwable error) {
+        if (!String.valueOf(error.getMessage()).contains(" has lied: ")) {
+            error.printStackTrace();
+        }
     }
 
     /**
