@@ -7,9 +7,12 @@ import io.venation.receipt.Digest;
 import io.venation.security.Permission;
 import io.venation.security.TrustedNode;
 import io.venation.security.TrustedNodes;
+import io.venation.store.StoreFiles;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -66,6 +69,10 @@ final class FirstStart {
                     client -> requireNoOtherLedger(directory, client.join(context)));
             directory.forgetEntry();
             knowOnly(directory, List.of(inviter(context)));
+        }
+        final Path marker = directory.frames().resolve(KeptFrames.MARKER);
+        if (Files.exists(marker)) { // its sweep is one of another ledger
+            StoreFiles.PLAIN.replace(marker, ByteBuffer.allocate(0));
         }
         directory.joinedWith(context.invitation);
         directory.founding(founding); // last, so that a failed attempt can be repeated

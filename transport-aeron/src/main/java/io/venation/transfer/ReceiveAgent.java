@@ -28,6 +28,8 @@ public final class ReceiveAgent implements Agent, AutoCloseable {
     private final NanoClock clock;
     /** The last time at which the store worked, or a transfer used it. */
     private long usableNs;
+    /** Whether the store has failed, and its transfers have ended. */
+    private boolean isOver;
 
     /**
      * Opens the subscriptions.
@@ -49,7 +51,6 @@ public final class ReceiveAgent implements Agent, AutoCloseable {
             case ReceiveOptions.Store _ -> {}
         }
         clock = context.clock();
-        usableNs = clock.nanoTime();
         space = new StoreSpace(
                 options.target() instanceof ReceiveOptions.Store(MappedFrameStore store, Suite _) ? store : null);
         try {
@@ -79,7 +80,8 @@ public final class ReceiveAgent implements Agent, AutoCloseable {
      */
     @Override
     public int doWork() {
-        if (!space.isOver()) {
+        if (!isOver) { // later senders must not delay the end
+            isOver = space.isOver();
             usableNs = clock.nanoTime();
         } else if (clock.nanoTime() - usableNs > LINGER_NS) {
             final SessionException failure =

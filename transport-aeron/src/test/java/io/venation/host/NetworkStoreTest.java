@@ -637,8 +637,12 @@ final class NetworkStoreTest {
             cam.sweep();
             put(node, new byte[1]); // the holder knows the sweep then
         }
-        final NetworkStore store = launch(1, null).requireStore();
-        assertEquals(2, store.recordedSweep());
-        assertEquals(Long.BYTES, Files.size(directory(1).frames().resolve(KeptFrames.MARKER)));
+        try (VenationNode again = launch(1, null)) {
+            assertEquals(2, again.requireStore().recordedSweep());
+        }
+
+        Files.createDirectories(directory(2).path());
+        Files.move(directory(1).frames(), directory(2).frames());
+        assertTrue(launch(2, null).requireStore().recordedSweep() < 2, "the disk now belongs to another network");
     }
 }
