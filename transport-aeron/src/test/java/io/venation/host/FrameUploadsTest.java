@@ -7,10 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.venation.cam.DeduplicationNetwork.Result.Stored;
+import io.venation.cam.FrameHost;
 import io.venation.cam.StoreNode;
 import io.venation.frame.LatticeFrame;
 import io.venation.receipt.Digest;
 import io.venation.sim.World;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +92,10 @@ final class FrameUploadsTest {
     void shouldEndAPutAlthoughAHolderKeepsRequestingItsFrame() throws Exception {
         final World world = new World(1, Set.of(), null);
         final Digest id = world.newId();
-        world.add(id, null, host -> new StoreNode(host, id, null, null)); // without a shard map, each put fails
+        // Without a shard map, each put fails, and the node needs only the default methods of its disk.
+        final FrameHost disk = (FrameHost) Proxy.newProxyInstance(
+                FrameHost.class.getClassLoader(), new Class<?>[] {FrameHost.class}, InvocationHandler::invokeDefault);
+        world.add(id, null, host -> new StoreNode(host, id, null, disk));
         world.run(1_000);
         final FrameUploads failing = new FrameUploads(thread, () -> world.protocol(id, StoreNode.class));
         final CompletableFuture<Stored> result = new CompletableFuture<>();
