@@ -83,7 +83,13 @@ public final class LinkSource implements Agent, AutoCloseable {
         this.context = context;
         this.options = options;
         if (!JournalDirectory.hasJournal(options.directory())) {
-            LinkWriter.journal(options.directory(), context.kernels()).close();
+            try {
+                LinkWriter.journal(options.directory(), context.kernels()).close();
+            } catch (final StoreException e) {
+                if (!JournalDirectory.hasJournal(options.directory())) { // otherwise a writer has just created it
+                    throw e;
+                }
+            }
         }
         control = JournalControl.open(options.directory());
         if (!control.isWritable()) {
