@@ -89,6 +89,7 @@
   <sbe:message name="Accusation" id="30" description="proves that a member has lied">
     <data name="evidence" id="1" type="shortBytes" description="a message of the schema consensus: Contradiction, HiddenCertificate or WrongVote"/>
   </sbe:message>
+  <sbe:message name="Tick" id="40" description="requests a state from members that do not trust each other"/>
 
   <sbe:message name="Answer" id="6" description="results of successive commands">
     <field name="code" id="1" type="AnswerCode"/>
@@ -117,6 +118,9 @@
   </sbe:message>
   <sbe:message name="Proof" id="10" description="proves the beginning of an epoch">
     <data name="proof" id="1" type="shortBytes" description="CommitReceipt or Recovery"/>
+  </sbe:message>
+  <sbe:message name="Confirm" id="41" description="the user of the sender wants a recovery">
+    <data name="recovery" id="1" type="shortBytes" description="Recovery with the confirmation of the sender"/>
   </sbe:message>
   <sbe:message name="History" id="11" description="durable state of a node: how the members changed since the founding">
     <group name="proofs" id="1" dimensionType="groupSizeEncoding">
@@ -186,6 +190,12 @@
       <field name="vote" id="7" type="SignatureWords"/>
     </group>
     <data name="epoch" id="8" type="shortBytes" description="Epoch"/>
+  </sbe:message>
+  <sbe:message name="Confirmations" id="42" description="follows a Recovery if the old members do not trust each other">
+    <group name="members" id="1" dimensionType="groupSizeEncoding" description="up to 13">
+      <field name="timeMs" id="2" type="int64" description="when the member has confirmed the recovery"/>
+      <field name="signature" id="3" type="SignatureWords"/>
+    </group>
   </sbe:message>
 
   <!-- Values in the map of the state. -->

@@ -1,5 +1,6 @@
 package io.venation.consensus;
 
+import io.venation.node.Message;
 import io.venation.receipt.Digest;
 import java.util.List;
 
@@ -22,6 +23,14 @@ public interface BlockLog {
      * @return false if it is not possible yet. The consensus tries again soon.
      */
     boolean apply(Position position, List<Digest> nodes, List<byte[]> entries);
+
+    /**
+     * Receives the certificates of the decided blocks with their timeouts, and each new highest certificate. A node records them, so that
+     * its user can prove a fork.
+     *
+     * @param certificate for {@link Branches#line}.
+     */
+    default void onCertificate(final Message certificate) {}
 
     /** Receives the first evidence against each member that lies. */
     void onEvidence(Evidence evidence);

@@ -1,5 +1,7 @@
 package io.venation.consensus;
 
+import java.util.SequencedSet;
+import java.util.LinkedHashSet;
 import io.venation.consensus.ConsensusMessage.Durable;
 import io.venation.node.Host;
 import io.venation.receipt.Digest;
@@ -7,12 +9,18 @@ import java.util.List;
 
 /** Finds the decided blocks, and passes them to the ledger in their order. One thread. */
 final class Chain {
+    private static final int RECORDED_LIMIT = 64;
+
     private final Host host;
     private final Committee committee;
     private final BlockLog log;
     private final ByzantineDetector detector;
     private final BlockTree blocks;
     private final CommandPool pool;
+
+    /** The latest certificates that the log has received. Most of them are first the highest one, and later that of a parent. */
+    private final SequencedSet<Ballot> recorded = new LinkedHashSet<>();
+
     private TurnTimer timer;
     private BlockCertificate highest;
     /** The highest ballot that decides a block. */
@@ -82,10 +90,20 @@ final class Chain {
         detector.add(certificate);
         if (ballot.round() > highest.round()) {
             highest = certificate;
+            record(certificate, null);
             timer.onCertificate(host.nanoTime(), committee.endOfTurn(ballot.round() + 1));
         }
         if (!committee.decided(ballot).equals(Ballot.NONE) && ballot.round() > decision.round()) {
             decision = ballot;
+        }
+    }
+
+    private void record(final BlockCertificate certificate, final TimeoutCertificate timeouts) {
+        if (recorded.add(certificate.ballot()) || timeouts != null) {
+            log.onCertificate(new ConsensusMessage.Progress(certificate, timeouts));
+        }
+        if (recorded.size() > RECORDED_LIMIT) {
+            recorded.removeFirst();
         }
     }
 
@@ -113,6 +131,7 @@ final class Chain {
             return false;
         }
         blocks.apply(position);
+        record(block.parent(), block.timeouts());
         for (final Digest frame : block.frames()) {
             if (pool.isWaiting(frame)) {
                 timer.onCommand(host.nanoTime() - pool.arrivedNs(frame));

@@ -1,5 +1,6 @@
 package io.venation.consensus;
 
+import java.util.List;
 import io.venation.node.Signature;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
@@ -13,10 +14,26 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param number    random, so that an entry has another id if the node submits it again. The members ignore frames with a decided id.
  * @param entry     of the log. Do not change the array.
  * @param signature of the node.
+ * @param group     ids of all frames that the signature covers. Empty if it covers only this one.
  */
-record CommandFrame(Digest node, long number, byte[] entry, Signature signature) {
+record CommandFrame(Digest node, long number, byte[] entry, Signature signature, List<Digest> group) {
     /** Longest entry in bytes: a receipt and a whole frame. */
     static final int ENTRY_LIMIT = 12_416;
+
+    /** Most frames with one signature. */
+    static final int GROUP_LIMIT = 16;
+
+    CommandFrame {
+        group = List.copyOf(group);
+        if (group.size() > GROUP_LIMIT) {
+            throw new IllegalArgumentException("group.size()=" + group.size() + " not in 0.." + GROUP_LIMIT);
+        }
+    }
+
+    /** Creates a frame with a signature of its own. */
+    CommandFrame(final Digest node, final long number, final byte[] entry, final Signature signature) {
+        this(node, number, entry, signature, List.of());
+    }
 
     /** Returns the id of the frame: BLAKE3 of the node, the entry and the number. */
     Digest id() {

@@ -1,5 +1,7 @@
 package io.venation.consensus;
 
+import java.util.function.BiConsumer;
+import java.util.Comparator;
 import io.venation.codec.consensus.PositionFieldsDecoder;
 import io.venation.codec.consensus.PositionFieldsEncoder;
 import io.venation.consensus.ConsensusMessage.Answered;
@@ -73,6 +75,7 @@ public final class ConsensusClusters implements Clusters, Protocol {
     private final Supplier<LedgerNode> ledger;
     private final int turnLength;
     private final Consumer<Evidence> evidence;
+    private final BiConsumer<Scope, Message> certificates;
     private final Map<Epoch, Member> members = new HashMap<>();
     /** The last states of all members, also of planned epochs that this node has not started again. */
     private final Map<Epoch, Durable> states = new LinkedHashMap<>();
@@ -85,7 +88,7 @@ public final class ConsensusClusters implements Clusters, Protocol {
     /** When this node has sent entries to members that have not answered them. */
     private final Queue<Long> unanswered = new ArrayDeque<>();
     /** The entries that this node signs for members. */
-    private final InOrder offered = new InOrder();
+    private final FrameSigner offered;
     /** By member: the hashes of its last answers. */
     private final Map<Digest, SequencedSet<Digest>> answers = new HashMap<>();
 
@@ -97,18 +100,22 @@ public final class ConsensusClusters implements Clusters, Protocol {
      * @param ledger     returns the ledger of the node.
      * @param turnLength {@link Committee#TURN_LENGTH}. Simulations use shorter turns.
      * @param evidence   receives the first evidence against each member that lies.
+     * @param certificates receives those of each epoch, see {@link BlockLog#onCertificate}.
      */
     public ConsensusClusters(
             final Host host,
             final Clusters others,
             final Supplier<LedgerNode> ledger,
             final int turnLength,
-            final Consumer<Evidence> evidence) {
+            final Consumer<Evidence> evidence,
+            final BiConsumer<Scope, Message> certificates) {
         this.host = host;
         this.others = others;
         this.ledger = ledger;
         this.turnLength = turnLength;
         this.evidence = evidence;
+        this.certificates = certificates;
+        offered = new FrameSigner(host);
     }
 
     private Digest id(final Epoch epoch) {
@@ -300,13 +307,10 @@ public final class ConsensusClusters implements Clusters, Protocol {
         }
         unanswered.add(nowNs);
         final Scope scope = scope(epoch);
-        final long number = host.random().nextLong();
-        final Digest id = CommandFrame.id(host.self(), number, copy);
-        host.signer().sign(scope.statement(id), offered.next(signature -> {
-            final InEpoch commands =
-                    new InEpoch(scope.id(), new Commands(new CommandFrame(host.self(), number, copy, signature)));
+        offered.sign(scope, copy, (id, frame) -> {
+            final InEpoch commands = new InEpoch(scope.id(), new Commands(frame));
             epoch.members().forEach(member -> host.send(member, commands));
-        }));
+        });
         return true;
     }
 
@@ -314,6 +318,12 @@ public final class ConsensusClusters implements Clusters, Protocol {
     public Digest leader(final Epoch epoch) {
         final Member member = members.get(epoch);
         return member == null ? null : member.consensus.leader();
+    }
+
+    /** Returns how many rounds an epoch has had; 0 if this node is no member of it. */
+    public long roundCount(final Epoch epoch) {
+        final Member member = members.get(epoch);
+        return member == null ? 0 : member.consensus.round() - 1;
     }
 
     /** Returns whether this member sends receipts to the clients. If the members do not trust each other, all of them do. */
@@ -380,6 +390,7 @@ public final class ConsensusClusters implements Clusters, Protocol {
     /** Orders the commands of one epoch. It is the host of its consensus. */
     private final class Member extends HostDecorator implements BlockLog {
         private final Epoch epoch;
+        private final Scope scope;
         private final Digest id;
         private final ReceiptConsensus consensus;
         /** The last message, so that the host encodes it only once for all members. */
@@ -395,7 +406,7 @@ public final class ConsensusClusters implements Clusters, Protocol {
         Member(final Epoch epoch) {
             super(host);
             this.epoch = epoch;
-            final Scope scope = scope(epoch);
+            scope = scope(epoch);
             id = scope.id();
             consensus =
                     new ReceiptConsensus(this, new Committee(scope, epoch.members(), turnLength), node -> true, this);
@@ -458,6 +469,13 @@ public final class ConsensusClusters implements Clusters, Protocol {
         }
 
         @Override
+        public void onCertificate(final Message certificate) {
+            if (epoch.number() <= ledger.get().history().latest().number()) { // otherwise it may never begin
+                certificates.accept(scope, certificate);
+            }
+        }
+
+        @Override
         public void onEvidence(final Evidence found) {
             accuse(found);
             evidence.accept(found);
@@ -497,7 +515,14 @@ public final class ConsensusClusters implements Clusters, Protocol {
             final boolean isWhole = first != firstEpoch;
             if (isWhole) {
                 firstEpoch = first;
-                states.keySet().removeIf(each -> each.number() < first - KEPT_EPOCHS);
+                final List<Long> forgotten = states.keySet().stream() // after a recovery, the numbers have a gap
+                        .map(Epoch::number)
+                        .filter(number -> number < first)
+                        .distinct()
+                        .sorted(Comparator.reverseOrder())
+                        .skip(KEPT_EPOCHS)
+                        .toList();
+                states.keySet().removeIf(each -> forgotten.contains(each.number()));
                 states.replaceAll((each, old) -> each.number() < first ? old.withoutLog() : old);
             }
             final Epochs all = new Epochs(states.entrySet().stream()

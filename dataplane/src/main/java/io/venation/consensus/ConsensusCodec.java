@@ -1,5 +1,8 @@
 package io.venation.consensus;
 
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import io.venation.receipt.ReceiptLayout;
 import io.venation.codec.consensus.AccusationDecoder;
 import io.venation.codec.consensus.AccusationEncoder;
 import io.venation.codec.consensus.AnsweredDecoder;
@@ -113,7 +116,8 @@ public final class ConsensusCodec implements MessageCodec {
                         .wrapAndApplyHeader(buffer, offset, header)
                         .number(frame.number());
                 NodeTypes.put(to.signature(), frame.signature());
-                yield to.putEntry(frame.entry(), 0, frame.entry().length);
+                final byte[] group = ConsensusTypes.toBytes(frame.group());
+                yield to.putEntry(frame.entry(), 0, frame.entry().length).putGroup(group, 0, group.length);
             }
             case final Want want -> {
                 final WantEncoder to = new WantEncoder().wrapAndApplyHeader(buffer, offset, header);
@@ -143,10 +147,10 @@ public final class ConsensusCodec implements MessageCodec {
                         .putEvidence(evidence, 0, evidence.length);
             }
             case final InEpoch sent -> {
-                final byte[] content = toBytes(sent.message());
                 final InEpochEncoder to = new InEpochEncoder().wrapAndApplyHeader(buffer, offset, header);
                 NodeTypes.put(to.epoch(), sent.epoch());
-                yield to.putMessage(content, 0, content.length);
+                to.limit(putInner(sent.message(), buffer, to.limit()));
+                yield to;
             }
             case final Prepare prepare -> {
                 final byte[] next = prepare.next().toBytes();
@@ -170,18 +174,18 @@ public final class ConsensusCodec implements MessageCodec {
                         to.statesCount(epochs.states().size());
                 for (final EpochState each : epochs.states()) {
                     final byte[] epoch = each.epoch().toBytes();
-                    final byte[] state = toBytes(each.state());
-                    group.next().putEpoch(epoch, 0, epoch.length).putState(state, 0, state.length);
+                    group.next().putEpoch(epoch, 0, epoch.length);
+                    to.limit(putInner(each.state(), buffer, to.limit()));
                 }
                 yield to;
             }
             case final EpochState changed -> {
                 final byte[] epoch = changed.epoch().toBytes();
-                final byte[] state = toBytes(changed.state());
-                yield new EpochStateEncoder()
+                final EpochStateEncoder to = new EpochStateEncoder()
                         .wrapAndApplyHeader(buffer, offset, header)
-                        .putEpoch(epoch, 0, epoch.length)
-                        .putState(state, 0, state.length);
+                        .putEpoch(epoch, 0, epoch.length);
+                to.limit(putInner(changed.state(), buffer, to.limit()));
+                yield to;
             }
             case final Durable durable ->
                 write(durable, new DurableEncoder().wrapAndApplyHeader(buffer, offset, header));
@@ -189,10 +193,11 @@ public final class ConsensusCodec implements MessageCodec {
         return encoder.limit() - offset;
     }
 
-    private byte[] toBytes(final ConsensusMessage message) {
-        final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
-        final int length = encode(message, buffer, 0); // the buffer can get another array
-        return Arrays.copyOf(buffer.byteArray(), length);
+    /** Encodes a message as the bytes of a field, without a copy of its frames. Returns the end. */
+    private int putInner(final ConsensusMessage message, final MutableDirectBuffer buffer, final int offset) {
+        final int length = encode(message, buffer, offset + Integer.BYTES);
+        buffer.putInt(offset, length, ByteOrder.LITTLE_ENDIAN);
+        return offset + Integer.BYTES + length;
     }
 
     private static DurableEncoder write(final Durable durable, final DurableEncoder to) {
@@ -210,14 +215,21 @@ public final class ConsensusCodec implements MessageCodec {
         }
         final DurableEncoder.FramesEncoder frames =
                 to.framesCount(durable.frames().size());
+        final ExpandableArrayBuffer groups = new ExpandableArrayBuffer();
+        int groupsLength = 0;
         for (final CommandFrame frame : durable.frames()) {
+            final byte[] group = ConsensusTypes.toBytes(frame.group());
+            groups.putByte(groupsLength, (byte) frame.group().size());
+            groups.putBytes(groupsLength + 1, group);
+            groupsLength += 1 + group.length;
             NodeTypes.put(frames.next().number(frame.number()).signature(), frame.signature());
             frames.putEntry(frame.entry(), 0, frame.entry().length);
         }
         final byte[] timeouts = ConsensusTypes.toBytes(durable.timeouts());
         return to.putHighest(highest, 0, highest.length)
                 .putState(durable.state(), 0, durable.state().length)
-                .putTimeouts(timeouts, 0, timeouts.length);
+                .putTimeouts(timeouts, 0, timeouts.length)
+                .putGroups(groups, 0, groupsLength);
     }
 
     @Override
@@ -272,7 +284,12 @@ public final class ConsensusCodec implements MessageCodec {
                 final long number = commands.number();
                 final byte[] entry = new byte[ConsensusTypes.length(commands.entryLength(), CommandFrame.ENTRY_LIMIT)];
                 commands.getEntry(entry, 0, entry.length);
-                yield new Commands(new CommandFrame(signature.node(), number, entry, signature));
+                final byte[] group = bytes(commands.limit() < from.capacity() ? commands.groupLength() : 0, from);
+                if (group.length > 0) {
+                    commands.getGroup(group, 0, group.length);
+                }
+                final List<Digest> ids = ConsensusTypes.ids(group, 0, group.length / ReceiptLayout.DIGEST_LENGTH);
+                yield new Commands(new CommandFrame(signature.node(), number, entry, signature, ids));
             }
             case WantDecoder.TEMPLATE_ID -> {
                 final WantDecoder want = new WantDecoder().wrapAndApplyHeader(from, 0, header);
@@ -398,6 +415,21 @@ public final class ConsensusCodec implements MessageCodec {
                 saved,
                 state,
                 unsaved,
-                entries);
+                durable.limit() < from.capacity() ? withGroups(entries, durable, from) : entries);
+    }
+
+    private static List<CommandFrame> withGroups(
+            final List<CommandFrame> frames, final DurableDecoder durable, final DirectBuffer from) {
+        final byte[] groups = bytes(durable.groupsLength(), from);
+        durable.getGroups(groups, 0, groups.length);
+        final List<CommandFrame> all = new ArrayList<>();
+        int offset = 0;
+        for (final CommandFrame each : frames) {
+            final int count = Byte.toUnsignedInt(groups[offset]);
+            final List<Digest> group = ConsensusTypes.ids(groups, offset + 1, count);
+            all.add(new CommandFrame(each.node(), each.number(), each.entry(), each.signature(), group));
+            offset += 1 + count * ReceiptLayout.DIGEST_LENGTH;
+        }
+        return all;
     }
 }

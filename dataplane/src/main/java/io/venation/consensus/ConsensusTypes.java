@@ -32,6 +32,22 @@ final class ConsensusTypes {
         return Digest.of(bytes);
     }
 
+    /** Returns ids one after the other. */
+    static byte[] toBytes(final List<Digest> ids) {
+        final byte[] bytes = new byte[ids.size() * ReceiptLayout.DIGEST_LENGTH];
+        for (int i = 0; i < ids.size(); i++) {
+            ids.get(i).write(bytes, i * ReceiptLayout.DIGEST_LENGTH);
+        }
+        return bytes;
+    }
+
+    /** Decodes successive ids. */
+    static List<Digest> ids(final byte[] bytes, final int offset, final int count) {
+        final Digest[] ids = new Digest[count];
+        Arrays.setAll(ids, i -> Digest.read(bytes, offset + i * ReceiptLayout.DIGEST_LENGTH));
+        return List.of(ids);
+    }
+
     static void write(final Ballot ballot, final BallotFieldsEncoder to) {
         to.round(ballot.round()).parentRound(ballot.parentRound());
         NodeTypes.put(to.block(), ballot.block());

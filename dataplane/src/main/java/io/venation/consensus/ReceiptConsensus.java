@@ -61,7 +61,7 @@ public class ReceiptConsensus implements Protocol {
     private final Turns turns;
     private final OtherMembers others;
     private final Votes votes;
-    private final InOrder submitted = new InOrder();
+    private final FrameSigner submitted;
 
     private TurnTimer timer;
     /** The latest proposal, until this member has voted for it. */
@@ -116,6 +116,7 @@ public class ReceiptConsensus implements Protocol {
         turns = new Turns(committee);
         others = new OtherMembers(host, committee);
         votes = new Votes(others, safety);
+        submitted = new FrameSigner(host);
     }
 
     /** Creates the timer. Tests plant bugs here. */
@@ -165,14 +166,11 @@ public class ReceiptConsensus implements Protocol {
         if (pool.count(self) + submitted.size() >= CommandPool.SUBMIT_LIMIT) {
             return false;
         }
-        final long number = host.random().nextLong();
-        final Digest id = CommandFrame.id(self, number, entry);
-        host.signer().sign(scope.statement(id), submitted.next(signature -> {
-            final CommandFrame frame = new CommandFrame(self, number, entry, signature);
+        submitted.sign(scope, entry, (id, frame) -> {
             pool.add(id, frame, self, host.nanoTime());
             others.send(new Commands(frame));
             proceed();
-        }));
+        });
         return true;
     }
 
@@ -208,7 +206,7 @@ public class ReceiptConsensus implements Protocol {
     }
 
     /** Returns the first round that is neither certified nor given up. */
-    private long round() {
+    long round() {
         return Math.max(chain.highest().round(), turns.lastRound()) + 1;
     }
 
@@ -580,7 +578,9 @@ public class ReceiptConsensus implements Protocol {
 
     /** Runs an action if the node of a frame has signed it. Tests plant bugs here. */
     void check(final CommandFrame frame, final Digest id, final Runnable then) {
-        checks.check(frame.node(), scope.statement(id), frame.signature(), then);
+        if (frame.group().isEmpty() || frame.group().contains(id)) {
+            checks.check(frame.node(), scope.statement(id, frame.group()), frame.signature(), then);
+        }
     }
 
     /** Handles a block that is an ancestor of a certified one. So a quorum has checked it. */

@@ -1,5 +1,6 @@
 package io.venation.consensus;
 
+import java.util.List;
 import io.venation.node.Statement;
 import io.venation.receipt.Digest;
 
@@ -35,6 +36,18 @@ public record Scope(Digest network, long epoch, Digest id) {
     /** Returns the statement that a node signs to submit a frame of commands. */
     Statement statement(final Digest frame) {
         return new Statement(network, epoch, Statement.Kind.COMMANDS, id, frame);
+    }
+
+    /** Returns the same if a group of frames can share the signature. The slot then contains their number. */
+    Statement statement(final Digest frame, final List<Digest> group) {
+        return group.isEmpty()
+                ? statement(frame)
+                : new Statement(
+                        network,
+                        epoch,
+                        Statement.Kind.COMMANDS,
+                        new Digest(id.word0(), id.word1(), id.word2(), group.size()),
+                        Digest.of(ConsensusTypes.toBytes(group)));
     }
 
     private Digest slot(final long round) {

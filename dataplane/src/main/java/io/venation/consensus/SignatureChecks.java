@@ -1,5 +1,8 @@
 package io.venation.consensus;
 
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.function.Consumer;
 import io.venation.node.Certificate;
 import io.venation.node.Signature;
 import io.venation.node.Signer;
@@ -28,6 +31,9 @@ final class SignatureChecks {
     private final SequencedSet<Signed> signatures = new LinkedHashSet<>();
     /** By sender: the checks of its signatures that are running. So nobody can delay the messages of others. */
     private final Map<Digest, InOrder> running = new HashMap<>();
+    /** By signature that the signer checks now: all that wait for the result. */
+    private final Map<Signed, List<Consumer<Boolean>>> verifying = new HashMap<>();
+
     /** Has sent the message that causes the next checks. */
     private Digest sender;
 
@@ -53,7 +59,7 @@ final class SignatureChecks {
         if (checks.size() == RUNNING_LIMIT) {
             return;
         }
-        signer.verify(node, statement, signature, checks.next(isValid -> {
+        verify(signed, checks.next(isValid -> {
             if (checks.size() == 0) {
                 running.remove(from);
             }
@@ -63,6 +69,31 @@ final class SignatureChecks {
                 then.run();
             }
         }));
+    }
+
+    /** Checks a signature once for all frames of its group. */
+    private void verify(final Signed signed, final Consumer<Boolean> then) {
+        final List<Consumer<Boolean>> waiting = verifying.computeIfAbsent(signed, key -> new ArrayList<>());
+        waiting.add(then);
+        if (waiting.size() == 1) {
+            signer.verify(signed.node, signed.statement, signed.signature, isValid -> {
+                verifying.remove(signed);
+                answer(waiting.iterator(), isValid);
+            });
+        }
+    }
+
+    /** If an action fails, the other ones still run. Otherwise all later checks of their senders would wait for ever. */
+    private static void answer(final Iterator<Consumer<Boolean>> waiting, final boolean isValid) {
+        try {
+            while (waiting.hasNext()) {
+                waiting.next().accept(isValid);
+            }
+        } finally {
+            if (waiting.hasNext()) {
+                answer(waiting, isValid);
+            }
+        }
     }
 
     /** Runs an action if a certificate is valid. */

@@ -54,6 +54,9 @@ final class ClientTable {
     private final Map<Long, List<Client>> clientsByNode = new HashMap<>();
     /** Results of all clients. */
     private int resultCount;
+
+    /** Results since the last {@link #write}, including confirmed ones. */
+    private int newResultCount;
     /** Since the last {@link #write}. */
     private final Set<Client> changed = new LinkedHashSet<>();
     /** Since the last {@link #write}. */
@@ -222,6 +225,12 @@ final class ClientTable {
         client.results.add(result);
         client.last++;
         resultCount++;
+        newResultCount++;
+    }
+
+    /** Returns how many commands were applied since the last {@link #write}. */
+    int newResultCount() {
+        return newResultCount;
     }
 
     void expire(final long logTimeMs) {
@@ -265,6 +274,7 @@ final class ClientTable {
             deleteResults(batch, client, client.writtenLast);
         }
         changed.clear();
+        newResultCount = 0;
         expired.clear();
     }
 

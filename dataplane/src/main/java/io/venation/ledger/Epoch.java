@@ -45,6 +45,11 @@ public record Epoch(long number, long attempt, List<Digest> members, Trust trust
             this.sizes = sizes;
         }
 
+        /** Returns the possible numbers of members, for messages. */
+        public String sizes() {
+            return sizes;
+        }
+
         /** Returns whether a ledger can have this number of members. */
         public boolean allows(final int size) {
             return this == MEMBERS
@@ -78,9 +83,29 @@ public record Epoch(long number, long attempt, List<Digest> members, Trust trust
      * still begin. Two members that recover the ledger at the same time get different numbers.
      */
     static Epoch recovered(final EpochHistory history, final List<Digest> members, final RandomGenerator random) {
-        final long number =
-                (history.latest().generation() + 1) * GENERATION_LENGTH + random.nextLong(GENERATION_LENGTH / 2);
-        return new Epoch(number, history.lastRecovery(), members);
+        return recovered(history, members, random.nextLong(GENERATION_LENGTH / 2), Trust.MEMBERS);
+    }
+
+    /** Does the same for members that do not trust each other. All that confirm the same members and state get the same number. */
+    static Epoch confirmed(final EpochHistory history, final List<Digest> members, final LedgerState state) {
+        final Digest hash = Digest.of(Bytes.concat(new Epoch(1, 0, members, Trust.NOBODY).toBytes(), state.toBytes()));
+        return recovered(history, members, Math.floorMod(hash.word0(), GENERATION_LENGTH / 2), Trust.NOBODY);
+    }
+
+    private static Epoch recovered(
+            final EpochHistory history, final List<Digest> members, final long offset, final Trust trust) {
+        final long first = (history.latest().generation() + 1) * GENERATION_LENGTH;
+        return new Epoch(first + offset, history.lastRecovery(), members, trust);
+    }
+
+    /** Returns the members that are among some nodes. */
+    public List<Digest> remainingIn(final List<Digest> nodes) {
+        return members.stream().filter(nodes::contains).toList();
+    }
+
+    /** Returns how many members must remain for a {@link Recovery}: one, or f + 1 if f can lie. */
+    public int survivorCount() {
+        return liarLimit() + 1;
     }
 
     /** Returns the first epoch of a network. Its founder keeps the ledger alone. */

@@ -334,10 +334,29 @@ public final class EpochHistory {
     }
 
     private boolean accepts(final Recovery recovery) {
-        return latest().trust() == Epoch.Trust.MEMBERS // otherwise one liar could replace the others
+        return isConfirmed(recovery)
                 && recovery.next().members().contains(recovery.node())
                 && (beginsAfter(recovery.state()) || isValid(recovery.state(), recovery.certificate()))
-                && isValid(Recovery.statement(network, recovery.state(), recovery.next()), recovery.signature());
+                && areValid(recovery);
+    }
+
+    /** Returns whether the right members have confirmed a recovery. If f can lie, one of f + 1 is honest. Does not check the signatures. */
+    private boolean isConfirmed(final Recovery recovery) {
+        final Epoch old = latest();
+        if (old.trust() == Epoch.Trust.MEMBERS) {
+            return recovery.confirmations().isEmpty();
+        }
+        final List<Digest> remaining = old.remainingIn(recovery.next().members());
+        return remaining.size() >= old.survivorCount() && remaining.equals(recovery.confirmers());
+    }
+
+    /** Returns whether the signature and the confirmations of a recovery are valid. */
+    boolean areValid(final Recovery recovery) {
+        final LedgerState state = recovery.state();
+        return isValid(Recovery.statement(network, state, recovery.next()), recovery.signature())
+                && recovery.confirmations().stream()
+                        .allMatch(each -> isValid(
+                                Recovery.statement(network, state, recovery.next(), each.timeMs()), each.signature()));
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.venation.ledger;
 
+import io.venation.codec.ledger.ConfirmDecoder;
+import io.venation.codec.ledger.ConfirmEncoder;
 import io.venation.codec.ledger.HeadDecoder;
 import io.venation.codec.ledger.HeadEncoder;
 import io.venation.codec.ledger.HistoryDecoder;
@@ -12,6 +14,7 @@ import io.venation.codec.ledger.VoteDecoder;
 import io.venation.codec.ledger.VoteEncoder;
 import io.venation.codec.ledger.WantProofDecoder;
 import io.venation.codec.ledger.WantProofEncoder;
+import io.venation.ledger.LedgerMessage.Confirm;
 import io.venation.ledger.LedgerMessage.Head;
 import io.venation.ledger.LedgerMessage.History;
 import io.venation.ledger.LedgerMessage.Proof;
@@ -57,6 +60,12 @@ public final class LedgerCodec implements MessageCodec {
                 yield new ProofEncoder()
                         .wrapAndApplyHeader(buffer, offset, header)
                         .putProof(proof, 0, proof.length);
+            }
+            case final Confirm sent -> {
+                final byte[] recovery = sent.recovery().toBytes();
+                yield new ConfirmEncoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .putRecovery(recovery, 0, recovery.length);
             }
             case final History history -> {
                 final HistoryEncoder to = new HistoryEncoder().wrapAndApplyHeader(buffer, offset, header);
@@ -111,6 +120,12 @@ public final class LedgerCodec implements MessageCodec {
                     final byte[] proof = new byte[message.proofLength()];
                     message.getProof(proof, 0, proof.length);
                     yield new Proof(EpochProof.parse(proof));
+                }
+                case ConfirmDecoder.TEMPLATE_ID -> {
+                    final ConfirmDecoder message = new ConfirmDecoder().wrapAndApplyHeader(from, 0, header);
+                    final byte[] recovery = new byte[message.recoveryLength()];
+                    message.getRecovery(recovery, 0, recovery.length);
+                    yield new Confirm(Recovery.parse(recovery));
                 }
                 case HistoryDecoder.TEMPLATE_ID -> {
                     final HistoryDecoder history = new HistoryDecoder().wrapAndApplyHeader(from, 0, header);

@@ -38,6 +38,9 @@ sealed interface LedgerMessage extends Message {
     /** Contains the proof with which an epoch has begun. */
     record Proof(EpochProof proof) implements LedgerMessage {}
 
+    /** Contains a recovery that only the sender has confirmed. */
+    record Confirm(Recovery recovery) implements LedgerMessage {}
+
     /**
      * The durable state: the proofs of {@link EpochHistory}, the latest state whose frames are durable too, and the root of the
      * {@link ProvisionalWrites}. The last two can be null.

@@ -44,6 +44,7 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     private final LogFrame frame;
     private final LocalStates states;
     private final RunningMembers members;
+    private final Confirmations confirmations;
     private final NextEpoch nextEpoch = new NextEpoch();
     /** By liar: evidence of this node that the ledger may not contain yet. */
     private final Map<Digest, byte[]> accusations = new HashMap<>();
@@ -92,7 +93,14 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
                 (entry, length) -> clusters.offer(protocol.history().latest(), entry, length));
         frame = new LogFrame(kernels);
         members = new RunningMembers(host, clusters);
-        states = new LocalStates(host, store, others, protocol, clusters::force, this::startMembers);
+        confirmations = new Confirmations(host, protocol);
+        states = new LocalStates(host, store, others, protocol, clusters::force, this::onCopied);
+    }
+
+    private void onCopied() {
+        startMembers();
+        skip(members.get(
+                protocol.history().latest())); // the others may wait for its vote, and their time limits double
     }
 
     /** Creates the machine of a member. Tests plant bugs here. */
@@ -144,12 +152,22 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         begin();
         end();
         accuse();
+        requestState();
+        confirmations.repeat();
         // Check this first. The next line sends writes again, even if another node has merged them.
         final boolean isPostponed = postponesCopy();
         provisionalWrites.repeat();
         states.record(); // record() and follow() come last, because they fail if the disk is full
         if (!isPostponed) {
             follow();
+        }
+    }
+
+    /** Ends the wait for a state that members that do not trust each other have postponed. */
+    private void requestState() {
+        final LedgerMember current = members.get(protocol.history().latest());
+        if (current != null && current.machine().needsTick(host.clockMs())) {
+            offer(current.epoch(), new LogCommand.Tick());
         }
     }
 
@@ -438,19 +456,27 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
      * Begins an epoch after a majority of the members was lost for good. The ledger loses all commands after {@link #localState}. Its
      * old members must no longer run. If one of them returns, it ends its cluster as soon as it receives a message about the new epoch.
      *
-     * @param nodes the next members, 1 to 7. They include this node, which has the state.
-     * @return false if this node cannot recover the ledger, because it is no member, or has no state, or because the members do not trust
-     *     each other.
+     * <p>If the members do not trust each other, f + 1 of them must be among the next members. Each of these must call this method with the
+     * same nodes. The calls count only as long as the old members decide nothing.
+     *
+     * @param nodes the next members, with the same trust. They include this node.
+     * @return false if this node is no member, if there is no state, or if these nodes cannot continue the ledger.
      */
     public boolean recover(final List<Digest> nodes) {
         states.follow();
         final EpochHistory history = protocol.history();
-        final LedgerMessage.Head last = states.copied();
+        final Epoch old = history.latest();
+        final LedgerMessage.Head last = confirmations.state(states.copied(), nodes);
+        final List<Digest> remaining = old.remainingIn(nodes);
         if (last == null
-                || history.latest().trust() == Epoch.Trust.NOBODY
-                || !history.latest().members().contains(host.self())
-                || !nodes.contains(host.self())) {
+                || !old.trust().allows(nodes.size())
+                || !remaining.contains(host.self())
+                || remaining.size() < old.survivorCount()) {
             return false;
+        }
+        if (old.trust() == Epoch.Trust.NOBODY) {
+            confirmations.confirm(last, nodes);
+            return true;
         }
         final Digest network = history.network();
         final Epoch next = Epoch.recovered(history, nodes, host.random());
@@ -460,6 +486,21 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
                         signature -> protocol.recover(
                                 new Recovery(last.state(), last.certificate(network), next, signature)));
         return true;
+    }
+
+    /**
+     * Returns the state with which {@link #recover} would continue, or null.
+     *
+     * @param nodes the next members.
+     */
+    public LedgerState recoveredState(final List<Digest> nodes) {
+        final LedgerMessage.Head last = confirmations.state(states.readable(), nodes);
+        return last == null ? null : last.state();
+    }
+
+    /** Returns the members that must still call {@link #recover} as this one has; null if no call of this node counts at the moment. */
+    public List<Digest> missingConfirmations() {
+        return confirmations.missing();
     }
 
     /**
@@ -707,6 +748,8 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     public void onMessage(final Digest from, final Message message) {
         if (message instanceof final BranchMessage writes) {
             provisionalWrites.onMessage(from, writes);
+        } else if (message instanceof final LedgerMessage.Confirm confirm) {
+            confirmations.onMessage(from, confirm.recovery());
         } else {
             protocol.onMessage(from, message);
         }

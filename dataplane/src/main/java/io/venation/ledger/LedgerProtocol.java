@@ -1,5 +1,6 @@
 package io.venation.ledger;
 
+import io.venation.ledger.LedgerMessage.Confirm;
 import io.venation.ledger.LedgerMessage.Head;
 import io.venation.ledger.LedgerMessage.History;
 import io.venation.ledger.LedgerMessage.Proof;
@@ -329,9 +330,14 @@ public final class LedgerProtocol implements Protocol {
         listener.onEpoch(history);
     }
 
-    /** Returns whether a proof is a recovery, and another one is already final. */
+    /** Returns whether a proof is a recovery, and another one is already final, or the old members have worked after its confirmation. */
     private boolean isTooLate(final EpochProof proof) {
-        return proof instanceof final Recovery late && isFinal(late, state());
+        return proof instanceof final Recovery late && (isFinal(late, state()) || isOutdated(late));
+    }
+
+    /** Returns whether the old members have worked after a confirmation. A state of former members proves nothing. */
+    boolean isOutdated(final Recovery confirmed) {
+        return confirmed.isOutdatedBy(state()) && !history.isOfFormerMembers(state());
     }
 
     /** Returns whether a majority has signed a state after a recovery, or after a rival of it. The state can be null. */
@@ -391,8 +397,8 @@ public final class LedgerProtocol implements Protocol {
                         .findFirst()
                         .ifPresent(proof -> host.send(from, new Proof(proof)));
             case final Proof received -> onProof(from, received.proof());
-            case History _ -> {
-                // no node sends it
+            case History _, Confirm _ -> {
+                // no node sends the first one, and the second one is for Confirmations
             }
         }
     }

@@ -76,6 +76,9 @@ sealed interface LogCommand {
      */
     record Accusation(byte[] evidence) implements LogCommand {}
 
+    /** Requests a state. It replaces the timer of a cluster if the members do not trust each other. */
+    record Tick() implements LogCommand {}
+
     /**
      * Begins an epoch. The members refuse everything before.
      *

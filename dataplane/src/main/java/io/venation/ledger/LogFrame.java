@@ -15,6 +15,8 @@ import io.venation.codec.ledger.RegisterDecoder;
 import io.venation.codec.ledger.RegisterEncoder;
 import io.venation.codec.ledger.StartDecoder;
 import io.venation.codec.ledger.StartEncoder;
+import io.venation.codec.ledger.TickDecoder;
+import io.venation.codec.ledger.TickEncoder;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
@@ -125,6 +127,7 @@ final class LogFrame {
                 new AccusationEncoder()
                         .wrapAndApplyHeader(payload, 0, header)
                         .putEvidence(evidence, 0, evidence.length);
+            case LogCommand.Tick() -> new TickEncoder().wrapAndApplyHeader(payload, 0, header);
             case final LogCommand.Close close -> {
                 final CloseEncoder encoder = new CloseEncoder()
                         .wrapAndApplyHeader(payload, 0, header)
@@ -206,6 +209,7 @@ final class LogFrame {
                 accusation.getEvidence(evidence, 0, evidence.length);
                 yield new LogCommand.Accusation(evidence);
             }
+            case TickDecoder.TEMPLATE_ID -> new LogCommand.Tick();
             case CloseDecoder.TEMPLATE_ID -> {
                 if (from.capacity() > CLOSE_LENGTH) { // its receipt must fit into the frame of a Start
                     throw new IllegalArgumentException("length=" + from.capacity() + ": is too long for a Close");

@@ -1,5 +1,7 @@
 package io.venation.ledger;
 
+import io.venation.codec.ledger.ConfirmationsDecoder;
+import io.venation.codec.ledger.ConfirmationsEncoder;
 import io.venation.codec.ledger.RecoveryDecoder;
 import io.venation.codec.ledger.RecoveryEncoder;
 import io.venation.node.Certificate;
@@ -28,11 +30,31 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param certificate their signatures.
  * @param next        the new epoch. The signer is one of its members, so that the others can fetch the state from it.
  * @param signature   of a member of the last epoch before.
+ * @param confirmations empty if these members trust each other. Otherwise one from each of them that is a member of the new epoch.
  */
-public record Recovery(LedgerState state, Certificate certificate, Epoch next, Signature signature)
+public record Recovery(
+        LedgerState state, Certificate certificate, Epoch next, Signature signature, List<Confirmation> confirmations)
         implements EpochProof {
     private static final String MAGIC = "PR";
     private static final int VERSION = 1;
+
+    /**
+     * Proves that the user of a member has confirmed a recovery.
+     *
+     * @param timeMs    of the confirmation, in ms since 1970.
+     * @param signature of the member.
+     */
+    public record Confirmation(long timeMs, Signature signature) {}
+
+    /** Copies the confirmations. */
+    public Recovery {
+        confirmations = List.copyOf(confirmations);
+    }
+
+    /** Creates the recovery of members that trust each other. */
+    Recovery(final LedgerState state, final Certificate certificate, final Epoch next, final Signature signature) {
+        this(state, certificate, next, signature, List.of());
+    }
 
     /** Returns whether bytes start like a recovery. */
     static boolean isRecovery(final byte... bytes) {
@@ -45,6 +67,32 @@ public record Recovery(LedgerState state, Certificate certificate, Epoch next, S
                 Bytes.concat(next.toBytes(), state.statement(network).toBytes());
         return new Statement(
                 network, next.number(), Statement.Kind.RECOVERY, new Digest(state.height(), 0, 0, 0), Digest.of(value));
+    }
+
+    /** Returns what a member signs for its {@link Confirmation}. */
+    static Statement statement(final Digest network, final LedgerState state, final Epoch next, final long timeMs) {
+        final Digest slot = new Digest(state.height(), timeMs, 1, 0);
+        return new Statement(
+                network,
+                next.number(),
+                Statement.Kind.RECOVERY,
+                slot,
+                statement(network, state, next).value());
+    }
+
+    /** Returns the members that have confirmed this recovery. */
+    public List<Digest> confirmers() {
+        return confirmations.stream().map(each -> each.signature.node()).toList();
+    }
+
+    /**
+     * Returns whether the old members have worked after a confirmation, so they were not lost. Otherwise a liar could keep the confirmation
+     * of an honest member, and use it later to discard all changes since.
+     *
+     * @param latest certified state, or null.
+     */
+    boolean isOutdatedBy(final LedgerState latest) {
+        return latest != null && confirmations.stream().anyMatch(each -> each.timeMs < latest.logTimeMs());
     }
 
     /** Returns the member that has recovered the ledger. */
@@ -67,7 +115,14 @@ public record Recovery(LedgerState state, Certificate certificate, Epoch next, S
                 encoder.signaturesCount(certificate.signatures().size());
         certificate.signatures().forEach(vote -> NodeTypes.put(group.next().vote(), vote.signature()));
         encoder.putEpoch(epoch, 0, epoch.length);
-        return Arrays.copyOf(buffer.byteArray(), encoder.limit());
+        if (confirmations.isEmpty()) {
+            return Arrays.copyOf(buffer.byteArray(), encoder.limit());
+        }
+        final ConfirmationsEncoder end = new ConfirmationsEncoder().wrap(buffer, encoder.limit());
+        final ConfirmationsEncoder.MembersEncoder members = end.membersCount(confirmations.size());
+        confirmations.forEach(
+                each -> NodeTypes.put(members.next().timeMs(each.timeMs).signature(), each.signature));
+        return Arrays.copyOf(buffer.byteArray(), end.limit());
     }
 
     /**
@@ -92,9 +147,32 @@ public record Recovery(LedgerState state, Certificate certificate, Epoch next, S
                     NodeTypes.list(group, group.count(), Epoch.STRANGER_LIMIT, entry -> NodeTypes.vote(entry.vote()));
             final byte[] epoch = new byte[decoder.epochLength()];
             decoder.getEpoch(epoch, 0, epoch.length);
-            return new Recovery(state, new Certificate(state.statement(network), votes), Epoch.parse(epoch), signature);
+            return new Recovery(
+                    state,
+                    new Certificate(state.statement(network), votes),
+                    Epoch.parse(epoch),
+                    signature,
+                    confirmations(bytes, decoder.limit()));
         } catch (final IndexOutOfBoundsException e) {
             throw new IllegalArgumentException("the recovery is cut off", e);
         }
+    }
+
+    private static List<Confirmation> confirmations(final byte[] bytes, final int offset) {
+        if (offset == bytes.length) {
+            return List.of();
+        }
+        final ConfirmationsDecoder.MembersDecoder members = new ConfirmationsDecoder()
+                .wrap(
+                        new UnsafeBuffer(bytes),
+                        offset,
+                        ConfirmationsDecoder.BLOCK_LENGTH,
+                        ConfirmationsDecoder.SCHEMA_VERSION)
+                .members();
+        return NodeTypes.list(
+                members,
+                members.count(),
+                Epoch.STRANGER_LIMIT,
+                entry -> new Confirmation(entry.timeMs(), NodeTypes.signature(entry.signature())));
     }
 }

@@ -65,6 +65,11 @@ public class ReplicatedStateMachine {
     private static final byte LOG = 'l';
     /** See {@link #endBlock}. */
     private static final int PASSED_LIMIT = 64;
+
+    /** See {@link #endBlock}: fewest new commands for which a state waits, and most entries and blocks that it waits for. */
+    private static final int BUSY_COUNT = 64;
+
+    private static final int POSTPONE_LIMIT = 256;
     /** Shortest time between two states if a client wants a receipt. */
     private static final long RECEIPT_INTERVAL_MS = 3;
     /** See {@link #forgetOldStates}. */
@@ -240,6 +245,10 @@ public class ReplicatedStateMachine {
                         : Answer.of(Code.OUT_OF_ORDER, 0);
             }
             case final LogCommand.Close close -> end(timeMs, close);
+            case LogCommand.Tick() -> {
+                isStateUrgent |= hasBlocks() && height() > signedHeight();
+                yield List.of();
+            }
             case LogCommand.Start _ -> Answer.of(Code.OUT_OF_ORDER, 0);
         };
     }
@@ -423,6 +432,9 @@ public class ReplicatedStateMachine {
      * <p>The members keep all blocks since the last state. So there is also one after 64 entries that were refused. Otherwise any node
      * could fill the disks.
      *
+     * <p>A state contains the results that the clients have not confirmed. Under load, most results are confirmed a few blocks later. So
+     * the members postpone the state after many commands without a receipt. If no more blocks follow, they need a {@link LogCommand.Tick}.
+     *
      * @param block identifies the block, up to 64 bytes. Each state contains it.
      */
     public void endBlock(final byte... block) {
@@ -431,7 +443,11 @@ public class ReplicatedStateMachine {
         if (isStarted && !isClosed() && height() == signedHeight() && passedCount >= PASSED_LIMIT) {
             log.append(hasher.leaf(block)); // a member signs one state at a height
         }
-        if (isStarted && height() > signedHeight()) {
+        final boolean canWait = !isStateUrgent
+                && !isReceiptWanted
+                && clients.newResultCount() >= BUSY_COUNT
+                && passedCount < POSTPONE_LIMIT;
+        if (isStarted && height() > signedHeight() && !canWait) {
             makeState();
         }
     }
@@ -444,6 +460,14 @@ public class ReplicatedStateMachine {
      */
     public long tickMs() {
         return height() > signedHeight() && !hasBlocks() ? stateMs + intervalMs() : Long.MAX_VALUE;
+    }
+
+    /** Returns whether a state of members that do not trust each other has been postponed for too long, by a clock in ms since 1970. */
+    boolean needsTick(final long clockMs) {
+        return hasBlocks()
+                && isStarted
+                && height() > signedHeight()
+                && (states.last() == null || Math.abs(clockMs - states.last().logTimeMs()) >= STATE_INTERVAL_MS);
     }
 
     private boolean hasBlocks() {
@@ -542,13 +566,13 @@ public class ReplicatedStateMachine {
         if (isStateUrgent || sinceMs < 0 || sinceMs >= intervalMs()) { // below 0, another leader has another clock
             makeState();
             stateMs = timeMs;
-            isReceiptWanted = false;
-            isStateUrgent = false;
         }
     }
 
     private void makeState() {
         passedCount = 0;
+        isReceiptWanted = false;
+        isStateUrgent = false;
         batch.clear();
         batch.put(APPLICATION_KEY, reference(application.root()));
         writeClients(batch);

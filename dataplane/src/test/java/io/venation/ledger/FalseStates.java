@@ -3,6 +3,8 @@ package io.venation.ledger;
 import io.venation.node.Message;
 import io.venation.receipt.Digest;
 import io.venation.sim.World;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Makes the votes of a lying member, for tests in other packages. */
 public final class FalseStates {
@@ -14,5 +16,30 @@ public final class FalseStates {
         final long epoch = history.latest().number();
         final LedgerState state = new LedgerState(epoch, epoch, height, root, root, 0);
         return new LedgerMessage.Vote(state, world.sign(liar, state.statement(history.network())));
+    }
+
+    /** Returns whether a message confirms a recovery. */
+    public static boolean isConfirmation(final Message message) {
+        return message instanceof LedgerMessage.Confirm;
+    }
+
+    /** Returns a message with the recovery that a member has confirmed, and with the confirmations of liars. */
+    public static Message recovery(final World world, final Message confirmation, final Digest... liars) {
+        final Recovery honest = ((LedgerMessage.Confirm) confirmation).recovery();
+        final List<Recovery.Confirmation> all = new ArrayList<>(honest.confirmations());
+        for (final Digest liar : liars) {
+            all.add(new Recovery.Confirmation(
+                    Long.MAX_VALUE,
+                    world.sign(
+                            liar,
+                            Recovery.statement(honest.network(), honest.state(), honest.next(), Long.MAX_VALUE))));
+        }
+        return new LedgerMessage.Proof(
+                new Recovery(honest.state(), honest.certificate(), honest.next(), honest.signature(), all));
+    }
+
+    /** Returns the content of such a message. */
+    public static EpochProof proofOf(final Message message) {
+        return ((LedgerMessage.Proof) message).proof();
     }
 }

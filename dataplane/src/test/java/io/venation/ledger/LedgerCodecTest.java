@@ -49,6 +49,12 @@ final class LedgerCodecTest {
                         .signature());
         return List.of(
                 new Proof(recovery),
+                new LedgerMessage.Confirm(new Recovery(
+                        state,
+                        recovery.certificate(),
+                        next,
+                        recovery.signature(),
+                        List.of(new Recovery.Confirmation(7, recovery.signature())))),
                 new History(List.of(recovery), null, null),
                 new BranchMessage.Known(VectorClock.EMPTY.with(member.id, 7)),
                 new BranchMessage.Want(VectorClock.EMPTY),

@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
             LedgerConflictsCommand.class,
             LedgerMembersCommand.class,
             LedgerRecoverCommand.class,
+            LedgerCompareCommand.class,
             LedgerCreateCommand.class,
             LedgerListCommand.class
         },

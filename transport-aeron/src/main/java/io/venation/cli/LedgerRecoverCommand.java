@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 /** Implements {@code venation ledger recover}. */
 @Command(
         name = "recover",
-        description = "Continue the ledger after more than half of its members were lost for good.",
+        description = "Continue the ledger after too many of its members were lost for good.",
         footer = {
             "",
             "Run this command at a member that still works. It prints which changes can be lost, and asks for confirmation.",
@@ -30,6 +30,9 @@ import picocli.CommandLine.Spec;
                     + " side still accept changes, and a recovery discards them.",
             "",
             "If the lost members can start again, start them instead. Then no change is lost.",
+            "",
+            "If the members do not trust each other, the ledger stops when more than a third of them are lost. More than a third must"
+                    + " remain. Run the command at each of them, with the same nodes. It exits with 1 until the last one has confirmed.",
             "",
             "Example:",
             "  venation ledger recover"
@@ -44,8 +47,8 @@ final class LedgerRecoverCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "NODE",
             arity = "0..*",
-            description = "The next members, up to 7, with the node that runs the command: their addresses, or ids from"
-                    + " `venation node status --json` (default: this node, and two others if they run).")
+            description = "The next members, with the node that runs the command: their addresses, or ids from"
+                    + " `venation node status --json` (default: this node, and two others if they run. With --trust nobody: all running members, and as few others as necessary).")
     private List<String> next = List.of();
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
@@ -56,9 +59,9 @@ final class LedgerRecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (next.size() > Epoch.MEMBER_LIMIT) {
+        if (next.size() > Epoch.STRANGER_LIMIT) {
             throw new ParameterException(
-                    spec.commandLine(), next.size() + " nodes: at most " + Epoch.MEMBER_LIMIT + " can keep the ledger");
+                    spec.commandLine(), next.size() + " nodes: at most " + Epoch.STRANGER_LIMIT + " can keep the ledger");
         }
         final List<Map<?, ?>> nodes;
         List<NodeId> members;

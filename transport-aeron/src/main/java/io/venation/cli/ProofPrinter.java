@@ -220,6 +220,9 @@ record ProofPrinter(Console console, String name, boolean json, Set<Digest> memb
     }
 
     static String describe(final Recovery recovery) {
-        return "recovered at height " + recovery.state().height() + " by member " + NodeId.of(recovery.node());
+        final String members = recovery.confirmers().isEmpty()
+                ? "member " + NodeId.of(recovery.node())
+                : "members " + recovery.confirmers().stream().map(node -> NodeId.of(node).toString()).collect(Collectors.joining(", "));
+        return "recovered at height " + recovery.state().height() + " by " + members;
     }
 }

@@ -163,6 +163,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
     private final ProtocolHost consensusHost;
     private final ConsensusClusters consensus;
     private final ProvenLies lies;
+    private final CertificateFiles certificates;
     private final EpochPlan plan;
     private volatile boolean isClosed;
     /** See {@link #leader}. */
@@ -215,6 +216,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         final NodeKey key = directory.keys().key();
         self = key.id().digest();
         lies = new ProvenLies(directory.evidence(), errors);
+        certificates = new CertificateFiles(directory.evidence(), errors);
         site = new ClusterSite(shared.driver, shared.channels.name(), streams, directory.ledger(), errors);
         EpochMember.hideLogsWithoutArchive(site);
         thread = new NodeThread("ledger", this::releaseStore, errors);
@@ -233,7 +235,8 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
                 clusters,
                 () -> node,
                 Committee.TURN_LENGTH,
-                lies::add);
+                lies::add,
+                certificates::add);
         plan = new EpochPlan(
                 thread, clock, clusters, self, () -> node, () -> lies.all().keySet());
         final Supplier<List<Digest>> sources =
@@ -363,7 +366,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         clusters.others().forEach(shared.peers::keep);
         announce();
         clusters.endOthers();
-        plan.renew();
+        plan.renew(consensus.roundCount(node.history().latest()));
         node.lies().forEach((liar, evidence) -> {
             // the members of a named ledger could invent evidence against any node
             if (!lies.isKnown(liar) && liar.equals(consensus.liar(evidence, this::counts))) {
@@ -434,6 +437,11 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
     /** Changes the longest time to apply the log of an epoch. For tests. */
     void limitLog(final long durationNs) {
         thread.run(() -> plan.limitLog(durationNs));
+    }
+
+    /** Changes the most rounds of an epoch whose members do not trust each other. For tests. */
+    void limitRounds(final long count) {
+        thread.run(() -> plan.limitRounds(count));
     }
 
     /** Tells the members that this node can keep the ledger. A member that has failed must not do so. */
@@ -559,8 +567,10 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
      * lost. This node must be a member. The lost members must stay off until this call: if one of them returns later, it ends its
      * cluster, and keeps its log.
      *
-     * @param nodes the next members, up to 7, with this node. A majority of them must run.
-     * @return false if this node cannot recover the ledger, because it is no member, or has no state.
+     * <p>If the members do not trust each other, each member that is among the next ones needs the same call.
+     *
+     * @param nodes the next members, with this node. See {@link LedgerNode#recover}.
+     * @return false if this node cannot recover the ledger with these members, or has no state.
      */
     public boolean recover(final List<NodeId> nodes) {
         final List<Digest> next = nodes.stream().map(NodeId::digest).toList();
@@ -568,6 +578,16 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
             plan.cancel();
             return node.recover(next);
         });
+    }
+
+    /** See {@link LedgerNode#recoveredState}. */
+    LedgerState recoveredState(final List<Digest> nodes) {
+        return call(() -> node.recoveredState(nodes));
+    }
+
+    /** See {@link LedgerNode#missingConfirmations}. */
+    List<Digest> missingConfirmations() {
+        return call(node::missingConfirmations);
     }
 
     /** Returns the members that take part in the latest epoch. */
@@ -806,7 +826,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
             thread.end(); // the next action could be for a message, and read the memory of the closed store
             return true;
         });
-        CloseHelper.quietCloseAll(host, consensusHost, thread, frames, site);
+        CloseHelper.quietCloseAll(host, consensusHost, thread, certificates, frames, site);
         if (site.streams().equals(ClusterStreams.MAIN)) {
             synchronized (shared) { // addTo reads the memory of the driver
                 shared.driver.close();

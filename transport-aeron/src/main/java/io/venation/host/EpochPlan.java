@@ -32,6 +32,9 @@ final class EpochPlan {
     /** Longest log of an epoch in bytes. A hostile node can send entries that take no time. */
     private static final long LOG_LENGTH_LIMIT = 1L << 30;
 
+    /** Most rounds of an epoch whose members do not trust each other. They keep a certificate of about 500 bytes for each round. */
+    private static final long ROUND_LIMIT = 1_000_000;
+
     private final NodeThread thread;
     private final NanoClock clock;
     private final EpochClusters clusters;
@@ -40,6 +43,7 @@ final class EpochPlan {
     private final Supplier<Set<Digest>> liars;
     private final MemberChoice choice = new MemberChoice();
     private long logLimitNs = LOG_LIMIT_NS;
+    private long roundLimit = ROUND_LIMIT;
     /** Members that a user wants and the ledger does not have yet, or null. */
     private List<Digest> wanted;
 
@@ -107,9 +111,11 @@ final class EpochPlan {
                 .toList();
     }
 
-    /** Chooses the members after the loss of a majority. This node is the first one. */
+    /** Chooses the members after the loss of a majority. They include this node. */
     List<Digest> survivors(final Function<Digest, String> zones) {
-        return choice.survivors(self, zones, clock.nanoTime());
+        return latest().trust() == Epoch.Trust.MEMBERS
+                ? choice.survivors(self, zones, clock.nanoTime())
+                : choice.strangers(latest().members(), liars.get(), clock.nanoTime());
     }
 
     /** Changes the longest time to apply the log of an epoch. For tests. */
@@ -117,14 +123,26 @@ final class EpochPlan {
         logLimitNs = durationNs;
     }
 
+    /** Changes the most rounds of an epoch. For tests. */
+    void limitRounds(final long count) {
+        roundLimit = count;
+    }
+
     /**
      * Begins an epoch with the same members if the log has become long, or a member has lost it. The next log is empty. So the
      * logs need limited space, and a restart limited time. Call this method once a second.
+     *
+     * @param roundCount of the latest epoch if its members do not trust each other, and this node is one of them; otherwise 0.
      */
-    void renew() {
-        if (isLogLong() || takeLossReport()) {
+    void renew(final long roundCount) {
+        if (isLogLong() || takeLossReport() || roundCount > roundLimit && !hasOtherPlan()) {
             propose(latest().members(), latest().trust());
         }
+    }
+
+    /** Returns whether this node has signed a change, or is about to. A later signature would replace that one. */
+    private boolean hasOtherPlan() {
+        return wanted != null || node.get().plannedChanges().values().stream().anyMatch(signers -> signers.contains(self));
     }
 
     /** Returns whether this node leads the ledger, and its log is too long. */

@@ -24,9 +24,10 @@ final class LedgerRecovery {
     /** Time for the members to answer, and then to fetch a newer state from another node. */
     private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(10);
 
+    private static final long CONFIRM_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final String WORKS =
-            "the ledger works, because more than half of its members run. To replace members: venation ledger members NODE…";
+            "the ledger works, because enough of its members run. To replace members: venation ledger members NODE…";
 
     private static final String SILENT =
             "more than half of the members run, but the ledger does not answer. Wait a minute, and check their error output. If it"
@@ -56,11 +57,6 @@ final class LedgerRecovery {
         }
         requireLoss(epoch);
         await(ledger::hasLatestState, WAIT_NS); // another node may have a newer one
-        final LedgerState last = ledger.localState();
-        if (last == null) {
-            throw new IOException(
-                    "no running node has a state of the ledger. Start one that has used the ledger before");
-        }
         if (!epoch.equals(ledger.epoch())) { // this node has just started, or the members have changed
             return plan(nodes);
         }
@@ -72,10 +68,28 @@ final class LedgerRecovery {
                     + ", because it has the state. You can replace it later: venation ledger members NODE…"
                     + ledger.arguments());
         }
+        requireMembers(epoch, next);
+        final LedgerState last = ledger.recoveredState(next);
+        if (last == null) {
+            throw new IOException(
+                    "no running node has a state of the ledger. Start one that has used the ledger before");
+        }
         final List<Digest> lost = new ArrayList<>(epoch.members());
         lost.removeAll(ledger.runningMembers());
         lost.remove(self);
         return new RecoveryPlan(last.height(), last.logTimeMs(), ids(next), ids(lost));
+    }
+
+    private void requireMembers(final Epoch epoch, final List<Digest> next) throws IOException {
+        if (epoch.remainingIn(next).size() < epoch.survivorCount()) {
+            throw new IOException("the members do not trust each other, so " + epoch.survivorCount()
+                    + " of them must confirm a recovery, and be among the next members. Start more of these: "
+                    + names(epoch.members(), ", "));
+        }
+        if (!epoch.trust().allows(next.size())) {
+            throw new IOException(next.size() + " nodes cannot keep this ledger: it needs " + epoch.trust().sizes()
+                    + " members. Name other nodes, or start more nodes with --ledger");
+        }
     }
 
     /**
@@ -86,18 +100,20 @@ final class LedgerRecovery {
         final CompletableFuture<Outcome> test = ledger.submit(new UnsafeBuffer(new byte[0]), true);
         await(test::isDone, MemberChoice.SILENCE_NS);
         if (!test.isDone()) {
-            await(() -> test.isDone() || !hasMajority(epoch), WAIT_NS);
+            await(() -> test.isDone() || !hasQuorum(epoch), WAIT_NS);
         }
         if (test.isDone()) {
             throw new IOException(WORKS + ledger.arguments());
         }
-        if (hasMajority(epoch) && (epoch.members().size() > 1 || !self.equals(ledger.leader()))) {
+        if (epoch.trust() == Epoch.Trust.MEMBERS // otherwise members can run, and refuse to vote
+                && hasQuorum(epoch) && (epoch.members().size() > 1 || !self.equals(ledger.leader()))) {
             throw new IOException(SILENT + ledger.arguments());
         }
     }
 
-    private boolean hasMajority(final Epoch epoch) {
-        return 2 * ledger.runningMembers().size() > epoch.members().size();
+    private boolean hasQuorum(final Epoch epoch) {
+        final int count = ledger.runningMembers().size();
+        return epoch.trust() == Epoch.Trust.MEMBERS ? 2 * count > epoch.members().size() : count >= epoch.approvalCount();
     }
 
     /** Tells a user of a node that is no member what to do. */
@@ -110,7 +126,11 @@ final class LedgerRecovery {
                 .orElseGet(
                         () -> "no member of the ledger runs. Start one of these again, if necessary with its directory"
                                 + " from a backup: "
-                                + members.stream().map(this::name).collect(Collectors.joining(", ")));
+                                + names(members, ", "));
+    }
+
+    private String names(final List<Digest> nodes, final String separator) {
+        return nodes.stream().map(this::name).collect(Collectors.joining(separator));
     }
 
     private String name(final Digest member) {
@@ -123,13 +143,16 @@ final class LedgerRecovery {
      *
      * @param nodes the next members.
      * @return the plan that was carried out.
-     * @throws IOException if too few of them run, or if the old members work again.
+     * @throws IOException if too few of them run, if the old members work again, or if other members must confirm it too.
      */
     RecoveryPlan run(final List<NodeId> nodes) throws IOException {
         final RecoveryPlan plan = plan(nodes);
         final long before = ledger.epoch().number();
         if (!ledger.recover(plan.members())) {
             throw new IOException("the ledger has other members now. Try again");
+        }
+        if (ledger.trustsNobody()) {
+            requireConfirmations(plan, before);
         }
         final BooleanSupplier isKept = () -> {
             final LedgerState state = ledger.localState();
@@ -142,6 +165,21 @@ final class LedgerRecovery {
                             + " with other nodes");
         }
         return plan;
+    }
+
+    /** Tells the user which members must do the same. They repeat their confirmations once a second. */
+    private void requireConfirmations(final RecoveryPlan plan, final long before) throws IOException {
+        await(() -> ledger.epoch().number() > before, CONFIRM_NS);
+        final List<Digest> missing = ledger.missingConfirmations();
+        if (ledger.epoch().number() > before || List.of().equals(missing)) {
+            return;
+        }
+        if (missing == null) {
+            throw new IOException(WORKS + ledger.arguments());
+        }
+        throw new IOException("this member has confirmed the recovery at height " + plan.height() + ", and waits for "
+                + names(missing, ", ") + ". Run there, or repeat it at the member with the lower height: venation ledger recover "
+                + names(plan.members().stream().map(NodeId::digest).toList(), " ") + ledger.arguments());
     }
 
     private static List<NodeId> ids(final List<Digest> nodes) {

@@ -50,6 +50,7 @@ final class ProtocolHost implements Host, AutoCloseable {
     private Message sent;
 
     private byte[] sentBytes;
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     /** The state after all writes, or null. Only the thread of the protocol uses it, and the next field. */
     private Message state;
     /** Length of the file after all writes. The first write after a start replaces the file. */
@@ -71,7 +72,10 @@ final class ProtocolHost implements Host, AutoCloseable {
 
     /** Returns an encoded message. */
     static byte[] encode(final MessageCodec codec, final Message message) {
-        final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        return encode(codec, message, new ExpandableArrayBuffer());
+    }
+
+    private static byte[] encode(final MessageCodec codec, final Message message, final ExpandableArrayBuffer buffer) {
         final int length = codec.encode(message, buffer, 0); // can replace the array of the buffer
         return Arrays.copyOf(buffer.byteArray(), length);
     }
@@ -107,7 +111,7 @@ final class ProtocolHost implements Host, AutoCloseable {
             return;
         }
         if (message != sent) {
-            sentBytes = encode(codec, message);
+            sentBytes = encode(codec, message, buffer);
             sent = message;
         }
         output.accept(to, sentBytes);
@@ -126,7 +130,7 @@ final class ProtocolHost implements Host, AutoCloseable {
     public void persist(final Message written, final Runnable onDurable) {
         state = StateChange.after(state, written);
         final boolean isChange = written instanceof StateChange && fileLength < FILE_LIMIT;
-        final byte[] encoded = encode(codec, isChange ? written : state);
+        final byte[] encoded = encode(codec, isChange ? written : state, buffer);
         final long offset = isChange ? fileLength : 0;
         fileLength = offset + NodeDirectory.RECORD_HEADER_LENGTH + encoded.length;
         disk.execute(() -> {
