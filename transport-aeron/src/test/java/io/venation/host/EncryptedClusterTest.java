@@ -12,6 +12,7 @@ import io.aeron.cluster.codecs.CloseReason;
 import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
+import io.aeron.exceptions.TimeoutException;
 import io.aeron.logbuffer.Header;
 import io.venation.aeron.ChannelNodes;
 import io.venation.aeron.EmbeddedDriver;
@@ -74,6 +75,7 @@ final class EncryptedClusterTest {
     private List<String> members;
     private Epoch epoch;
     private AeronCluster client;
+    private ClusterNode clientNode;
     private long answerCount;
 
     /** Answers each command with its number. */
@@ -238,6 +240,7 @@ final class EncryptedClusterTest {
     }
 
     private void connect(final ClusterNode node) {
+        clientNode = node;
         client = AeronCluster.connect(EpochMember.client(node.node.channels().name(), ClusterStreams.MAIN, epoch)
                 .aeron(node.member.driver.aeron())
                 .egressChannel(ClusterSite.channel(node.node.channels().name(), ClusterSite.PORT, "1m"))
@@ -253,6 +256,13 @@ final class EncryptedClusterTest {
         final long[] next = {end};
         final long[] repeatNs = {System.nanoTime()};
         await(() -> {
+            if (client.isClosed()) { // it closes itself if an election takes too long. A node connects again too
+                try {
+                    connect(clientNode);
+                } catch (final TimeoutException e) {
+                    return false;
+                }
+            }
             if (System.nanoTime() - repeatNs[0] >= 0) {
                 repeatNs[0] = System.nanoTime() + REPEAT_NS;
                 next[0] = answerCount;
