@@ -74,7 +74,7 @@
   </sbe:message>
   <sbe:message name="Recover" id="18" description="from a user: gives the ledger other members after the loss of a majority">
     <field name="isConfirmed" id="1" type="BooleanType" description="otherwise the node only answers what would happen"/>
-    <data name="nodes" id="2" type="varBytes" description="ids of up to 7 nodes, 32 bytes each; the node chooses if there is none"/>
+    <data name="nodes" id="2" type="varBytes" description="ids of up to 13 nodes, 32 bytes each; the node chooses if there is none"/>
   </sbe:message>
   <sbe:message name="Recovered" id="19" description="answers a Recover">
     <field name="height" id="1" type="uint64" description="later commands are lost"/>

@@ -1,16 +1,16 @@
 package io.venation.consensus;
 
-import java.util.Arrays;
-import org.agrona.ExpandableArrayBuffer;
 import io.venation.consensus.ConsensusMessage.Progress;
 import io.venation.node.Certificate;
 import io.venation.node.Message;
 import io.venation.receipt.Digest;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -99,8 +99,12 @@ public final class Branches {
                     next[i] = parse(lines.get(i).next(), scope, signatures);
                 }
             }
-            final int first =
-                    next[0] == null || next[1] != null && next[1].highest().round() < next[0].highest().round() ? 1 : 0;
+            final int first = next[0] == null
+                            || next[1] != null
+                                    && next[1].highest().round()
+                                            < next[0].highest().round()
+                    ? 1
+                    : 0;
             if (next[first] == null) {
                 return new Result(count, found);
             }

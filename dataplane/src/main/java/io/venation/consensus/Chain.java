@@ -1,11 +1,11 @@
 package io.venation.consensus;
 
-import java.util.SequencedSet;
-import java.util.LinkedHashSet;
 import io.venation.consensus.ConsensusMessage.Durable;
 import io.venation.node.Host;
 import io.venation.receipt.Digest;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 
 /** Finds the decided blocks, and passes them to the ledger in their order. One thread. */
 final class Chain {

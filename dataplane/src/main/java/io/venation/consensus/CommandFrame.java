@@ -1,10 +1,10 @@
 package io.venation.consensus;
 
-import java.util.List;
 import io.venation.node.Signature;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import java.nio.ByteOrder;
+import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**

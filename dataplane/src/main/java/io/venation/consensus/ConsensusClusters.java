@@ -1,7 +1,5 @@
 package io.venation.consensus;
 
-import java.util.function.BiConsumer;
-import java.util.Comparator;
 import io.venation.codec.consensus.PositionFieldsDecoder;
 import io.venation.codec.consensus.PositionFieldsEncoder;
 import io.venation.consensus.ConsensusMessage.Answered;
@@ -28,6 +26,7 @@ import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.tree.TreeDamageException;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,6 +38,7 @@ import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;

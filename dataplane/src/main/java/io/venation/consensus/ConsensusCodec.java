@@ -1,8 +1,5 @@
 package io.venation.consensus;
 
-import java.nio.ByteOrder;
-import java.util.ArrayList;
-import io.venation.receipt.ReceiptLayout;
 import io.venation.codec.consensus.AccusationDecoder;
 import io.venation.codec.consensus.AccusationEncoder;
 import io.venation.codec.consensus.AnsweredDecoder;
@@ -59,7 +56,9 @@ import io.venation.node.MessageCodec;
 import io.venation.node.NodeTypes;
 import io.venation.node.Signature;
 import io.venation.receipt.Digest;
-import java.util.Arrays;
+import io.venation.receipt.ReceiptLayout;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;

@@ -47,7 +47,9 @@ final class FrameSigner {
         while (frames.size() < CommandFrame.GROUP_LIMIT && !waiting.isEmpty() && scope.equals(waiting.peek().scope)) {
             frames.add(waiting.remove());
         }
-        final List<Digest> group = frames.size() == 1 ? List.of() : frames.stream().map(Waiting::id).toList();
+        final List<Digest> group = frames.size() == 1
+                ? List.of()
+                : frames.stream().map(Waiting::id).toList();
         signingCount = frames.size();
         host.signer().sign(scope.statement(frames.getFirst().id, group), signature -> {
             try {

@@ -1,8 +1,8 @@
 package io.venation.consensus;
 
-import java.util.List;
 import io.venation.node.Statement;
 import io.venation.receipt.Digest;
+import java.util.List;
 
 /**
  * Identifies an epoch, so that a signature proves nothing in another one.

@@ -1,18 +1,18 @@
 package io.venation.consensus;
 
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.function.Consumer;
 import io.venation.node.Certificate;
 import io.venation.node.Signature;
 import io.venation.node.Signer;
 import io.venation.node.Statement;
 import io.venation.receipt.Digest;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.function.Consumer;
 
 /** Checks signatures and certificates. It remembers the latest valid ones, which arrive several times. One thread. */
 final class SignatureChecks {

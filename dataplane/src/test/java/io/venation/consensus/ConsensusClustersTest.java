@@ -2,6 +2,7 @@ package io.venation.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import io.venation.ledger.Outcome;
 import io.venation.node.Certificate;
 import io.venation.node.Host;
 import io.venation.node.HostDecorator;
+import io.venation.node.Message;
 import io.venation.node.Signature;
 import io.venation.node.Signer;
 import io.venation.node.Statement;
@@ -22,8 +24,10 @@ import io.venation.receipt.Digest;
 import io.venation.sim.Fault;
 import io.venation.sim.World;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,7 +56,11 @@ final class ConsensusClustersTest {
     private record Start(Digest node, int number) {}
 
     private void start(final long seed, final Set<Fault> faults) {
-        ledger = new SimulatedLedger(seed, 5, faults);
+        start(seed, 5, faults);
+    }
+
+    private void start(final long seed, final int nodeCount, final Set<Fault> faults) {
+        ledger = new SimulatedLedger(seed, nodeCount, faults);
         world = ledger.world;
         nodes = ledger.nodes;
     }
@@ -76,6 +84,13 @@ final class ConsensusClustersTest {
     }
 
     private void submit(final int index, final boolean withReceipt) {
+        add(index, withReceipt);
+        if (node(index) != null) {
+            node(index).sendCommands();
+        }
+    }
+
+    private void add(final int index, final boolean withReceipt) {
         final LedgerNode node = node(index);
         if (node != null) {
             final int number = submittedCount++;
@@ -89,7 +104,16 @@ final class ConsensusClustersTest {
                     assertTrue(node.history().isValid(outcome.receipt()));
                 }
             });
-            node.sendCommands();
+        }
+    }
+
+    /** Submits commands without receipts, in as few frames as possible. */
+    private void submitMany(final int index, final int count) {
+        for (int i = 0; i < count; i++) {
+            add(index, false);
+        }
+        if (node(index) != null) {
+            node(index).sendCommands();
         }
     }
 
@@ -461,6 +485,7 @@ final class ConsensusClustersTest {
         }
         assertEquals(2, latest().number());
         assertFalse(node(0).recover(nodes.subList(0, 1)));
+        assertFalse(node(0).recover(List.of(nodes.get(0), nodes.get(4))));
         replaceMembers(nodes.subList(0, 1), Epoch.Trust.MEMBERS, 3);
     }
 
@@ -477,6 +502,9 @@ final class ConsensusClustersTest {
         replaceMembers(nodes.subList(0, 4), Epoch.Trust.NOBODY, 1);
         for (int i = 0; i < 300; i++) {
             submit(i % 5, i % 3 == 0);
+            if (i % 50 == 49) {
+                submitMany(i / 50 % 5, 100); // the members postpone their state
+            }
             world.run(100);
         }
         world.heal();
@@ -494,5 +522,129 @@ final class ConsensusClustersTest {
                         ? null
                         : node(i).localState().stateRoot())
                 .collect(Collectors.toSet());
+    }
+
+    @Test
+    void shouldPostponeTheStateAfterManyCommands() {
+        start(1, EnumSet.noneOf(Fault.class));
+        replaceMembers(nodes.subList(0, 4), Epoch.Trust.NOBODY, 1);
+        submit(0, true);
+        awaitOutcomes();
+        final Set<Long> heights = new HashSet<>();
+        for (int i = 0; i < 300; i++) {
+            submitMany(0, 64);
+            world.run(20);
+            heights.add(node(0).state().height());
+        }
+        assertTrue(heights.size() >= 3 && heights.size() < 30, heights::toString);
+        submitMany(0, 64);
+        world.run(2_500);
+        assertEquals(0, missingCount());
+        assertEquals(outcomes.get(submittedCount - 1).height(), node(1).state().height(), "without further commands");
+
+        submitMany(0, 64);
+        submit(0, true);
+        world.run(300);
+        assertEquals(0, missingCount(), "a receipt does not wait");
+    }
+
+    /** Lets four of seven nodes keep the ledger, and stops the last two members. Returns members for a recovery. */
+    private List<Digest> loseTwoMembers() {
+        start(1, 7, EnumSet.noneOf(Fault.class));
+        replaceMembers(nodes.subList(0, 4), Epoch.Trust.NOBODY, 1);
+        submit(0, true);
+        awaitOutcomes();
+        world.run(3_000);
+        world.crash(nodes.get(2));
+        world.crash(nodes.get(3));
+        return List.of(nodes.get(0), nodes.get(1), nodes.get(4), nodes.get(5));
+    }
+
+    private void startLostMembers() {
+        world.start(nodes.get(2));
+        world.start(nodes.get(3));
+    }
+
+    @Test
+    void shouldRecoverAsSoonAsAllRemainingMembersConfirm() {
+        final List<Digest> next = loseTwoMembers();
+        submit(6, true);
+        assertFalse(node(0).recover(List.of(nodes.get(0), nodes.get(4), nodes.get(5), nodes.get(6))), "needs f + 1");
+        assertFalse(node(4).recover(next), "is no member");
+        assertTrue(node(0).recover(next));
+        assertTrue(node(1).recover(List.of(nodes.get(0), nodes.get(1), nodes.get(4), nodes.get(6))));
+        world.run(10_000);
+        assertEquals(2, latest().number(), "they want different members");
+        assertEquals(List.of(nodes.get(1)), node(0).missingConfirmations());
+
+        assertTrue(node(1).recover(next.reversed()));
+        awaitOutcomes();
+        assertEquals(Set.copyOf(next), Set.copyOf(latest().members()));
+        assertEquals(Epoch.Trust.NOBODY, latest().trust());
+        assertTrue(stranger(0).written(2).safety().lastRound() > 0, "a crash could bring this epoch back");
+
+        startLostMembers();
+        world.run(5_000);
+        submit(2, true);
+        awaitOutcomes();
+        world.run(3_000);
+        assertEquals(1, stateRoots().size());
+        assertEquals(Map.of(), node(0).lies());
+    }
+
+    /** The second member lies. It keeps the confirmation of the first one, and adds its own when the ledger works again. */
+    @Test
+    void shouldRefuseARecoveryAfterTheOldMembersHaveWorked() {
+        final List<Digest> next = loseTwoMembers();
+        final List<Message> confirmations = new ArrayList<>();
+        stranger(1).isLost = message -> FalseStates.isConfirmation(message) && confirmations.add(message);
+        assertTrue(node(0).recover(next));
+        world.run(2_000);
+        final Message proof = FalseStates.recovery(world, confirmations.getFirst(), nodes.get(1));
+        final Message alone = FalseStates.recovery(world, confirmations.getFirst());
+        node(6).onMessage(nodes.get(1), alone);
+        world.run(2_000);
+        assertEquals(2, latest().number(), "one confirmation is not enough");
+        assertNotSame(node(6).history(), node(6).history().with(FalseStates.proofOf(proof)), "two are");
+
+        startLostMembers();
+        for (int i = 0; i < 2; i++) {
+            submit(0, true);
+            awaitOutcomes();
+        }
+        world.run(3_000);
+        assertNull(node(0).missingConfirmations());
+        IntStream.range(0, nodes.size()).forEach(i -> node(i).onMessage(nodes.get(1), proof));
+        world.run(3_000);
+        assertEquals(2, latest().number());
+    }
+
+    /** The first member has missed the last state, and its user confirms first. */
+    @Test
+    void shouldRecoverWithTheLatestConfirmedState() {
+        start(1, 6, EnumSet.noneOf(Fault.class));
+        replaceMembers(nodes.subList(0, 4), Epoch.Trust.NOBODY, 1);
+        submit(0, true);
+        awaitOutcomes();
+        world.run(3_000);
+        stranger(0).isLost = message -> !FalseStates.isConfirmation(message);
+        submit(1, true);
+        awaitOutcomes();
+        final long height = node(1).state().height();
+        world.crash(nodes.get(2));
+        world.crash(nodes.get(3));
+        final List<Digest> next = List.of(nodes.get(0), nodes.get(1), nodes.get(4), nodes.get(5));
+        assertTrue(node(0).recover(next));
+        world.run(2_000);
+        assertTrue(node(1).recover(next));
+        world.run(2_000);
+        assertEquals(2, latest().number());
+
+        assertEquals(height, node(0).recoveredState(next).height());
+        assertTrue(node(0).recover(next));
+        stranger(0).isLost = message -> false;
+        submit(0, true);
+        awaitOutcomes();
+        assertEquals(height, node(0).history().proofs().getLast().state().height());
     }
 }

@@ -3,6 +3,7 @@ package io.venation.consensus;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -134,6 +135,8 @@ final class EvidenceTest {
     void shouldDecodeTheMessagesOfANode() {
         final Epoch epoch =
                 new Epoch(2, 1, List.of(liar, world.newId(), world.newId(), world.newId()), Epoch.Trust.NOBODY);
+        final CommandFrame frame =
+                new CommandFrame(liar, 5, new byte[] {6}, world.sign(liar, scope.statement(liar)), epoch.members());
         final Durable durable = new Durable(
                 new SafetyRules.State(4, 3, new Ballot(4, liar, 3, Ballot.NONE)),
                 start,
@@ -142,10 +145,11 @@ final class EvidenceTest {
                 new Position(2, liar, 1),
                 new byte[] {1, 2},
                 List.of(new Block(3, 4, start, null, List.of(liar))),
-                List.of(new CommandFrame(liar, 5, new byte[] {6}, world.sign(liar, scope.statement(liar)))));
+                List.of(frame));
         final ConsensusCodec codec = new ConsensusCodec();
         for (final ConsensusMessage message : List.of(
                 new InEpoch(liar, new Progress(start, null)),
+                new InEpoch(liar, new ConsensusMessage.Commands(frame)),
                 new Prepare(epoch),
                 new Ready(liar),
                 new Answered(liar, new byte[] {1, 2, 3}),
@@ -157,5 +161,48 @@ final class EvidenceTest {
             assertArrayEquals(Arrays.copyOf(buffer.byteArray(), length), Arrays.copyOf(again.byteArray(), length));
             assertThrows(IllegalArgumentException.class, () -> codec.decode(buffer, 0, length - 1));
         }
+
+        final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        final int length = codec.encode(durable, buffer, 0);
+        assertEquals(
+                frame.group(),
+                ((Durable) codec.decode(buffer, 0, length)).frames().getFirst().group());
+        final int withoutGroups = length - Integer.BYTES - 1 - 4 * 32; // as in earlier files
+        assertEquals(
+                List.of(),
+                ((Durable) codec.decode(buffer, 0, withoutGroups))
+                        .frames()
+                        .getFirst()
+                        .group());
+    }
+
+    /** Returns the line for a certificate of a branch, with one vote. */
+    private String line(final long round, final long parentRound, final long branch) {
+        final Ballot ballot = new Ballot(round, new Digest(round, branch, 0, 0), parentRound, Ballot.NONE);
+        final Certificate.Vote vote = new Certificate.Vote(liar, world.sign(liar, scope.statement(ballot)));
+        return Branches.line(new Progress(new BlockCertificate(ballot, List.of(vote)), null));
+    }
+
+    /** One branch ends in round 2. The other one begins after the first turn, and is longer than the memory of a running member. */
+    @Test
+    void shouldProveAnOldForkWithTheRecordsOfTwoMembers() {
+        final List<String> one = List.of(Branches.header(scope), line(1, 0, 1), line(2, 1, 1));
+        final List<String> other = new ArrayList<>(List.of(Branches.line(new Progress(
+                start,
+                new TimeoutCertificate(
+                        1_000,
+                        List.of(new TimeoutCertificate.Timeout(
+                                liar, 0, world.sign(liar, scope.statement(1_000, 0)))))))));
+        for (long round = 1_001; round < 10_000; round++) {
+            other.add(line(round, round == 1_001 ? 0 : round - 1, 2));
+        }
+        assertEquals(scope, Branches.scope(one.getFirst()));
+        assertEquals(
+                List.of(), Branches.compare(scope, other, other, world::isValid).evidence());
+        final Branches.Result result = Branches.compare(scope, other, one, world::isValid);
+        assertEquals(other.size() + 2, result.count());
+        assertEquals(
+                List.of(liar), result.evidence().stream().map(Evidence::liar).toList());
+        assertInstanceOf(Evidence.HiddenCertificate.class, result.evidence().getFirst());
     }
 }

@@ -45,7 +45,7 @@ final class PlantedConsensusBugsTest {
 
     private enum Bug {
         FORGETS_ITS_VOTE_AT_A_RESTART(
-                2,
+                1,
                 () -> ofRules(() -> new SafetyRules() {
                     @Override
                     void restore(final State durable) {
@@ -69,7 +69,7 @@ final class PlantedConsensusBugsTest {
                     }
                 })),
         VOTES_BEFORE_THE_FSYNC(
-                3,
+                24,
                 () -> of((host, committee, log) -> new Member(
                         new HostDecorator(host) {
                             @Override
@@ -81,7 +81,7 @@ final class PlantedConsensusBugsTest {
                         committee,
                         log))),
         PROPOSES_BEFORE_THE_FSYNC(
-                22,
+                6,
                 () -> of((host, committee, log) -> new Member(
                         new HostDecorator(host) {
                             @Override
@@ -106,7 +106,7 @@ final class PlantedConsensusBugsTest {
                     }
                 })),
         VOTES_FOR_ANY_TIME(
-                5,
+                0,
                 () -> of((host, committee, log) -> new Member(host, committee, log) {
                     @Override
                     boolean isTimely(final Block block) {

@@ -501,4 +501,46 @@ final class ReceiptConsensusTest {
         member.consensus.save(new Position(500, liar, 0));
         assertTrue(member.consensus.submit((byte) 2));
     }
+
+    /** A signature for a group covers exactly the frames of this group. */
+    @Test
+    void shouldCheckTheSignatureOfAGroupOnce() {
+        final Member leader = start(0, AttackedHost::new);
+        final Digest other = members.get(3);
+        final List<Digest> ids = List.of(CommandFrame.id(other, 0), CommandFrame.id(other, 1));
+        final Signature signature = world.sign(other, committee.scope().statement(null, ids));
+        for (int number = 0; number < 3; number++) {
+            leader.onMessage(other, new Commands(new CommandFrame(other, number, new byte[0], signature, ids)));
+        }
+        assertEquals(1, checks.size());
+        final List<Digest> longer = List.of(ids.getFirst(), ids.getLast(), CommandFrame.id(other, 2));
+        leader.onMessage(other, new Commands(new CommandFrame(other, 2, new byte[0], signature, longer)));
+        List.copyOf(checks).forEach(Runnable::run);
+
+        sent.clear();
+        leader.onMessage(other, new ConsensusMessage.Want(Ballot.NONE, longer));
+        assertEquals(
+                ids,
+                sent.stream().map(message -> ((Commands) message).frame().id()).toList());
+    }
+
+    @Test
+    void shouldSignWaitingFramesTogether() {
+        final Member member = start(1, AttackedHost::new);
+        for (int i = 0; i < 20; i++) {
+            member.consensus.submit((byte) i);
+        }
+        world.run(50);
+        final List<CommandFrame> frames = sent.stream()
+                .filter(Commands.class::isInstance)
+                .distinct()
+                .map(message -> ((Commands) message).frame())
+                .toList();
+        assertEquals(
+                IntStream.range(0, 20).boxed().toList(),
+                frames.stream().map(frame -> (int) frame.entry()[0]).toList());
+        assertEquals(
+                List.of(0, 16, 3),
+                frames.stream().map(frame -> frame.group().size()).distinct().toList());
+    }
 }

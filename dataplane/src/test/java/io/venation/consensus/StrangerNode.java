@@ -82,7 +82,8 @@ public final class StrangerNode implements Protocol {
                     }
                     return method.invoke(others, arguments);
                 });
-        clusters = new ConsensusClusters(consensusHost, slow, () -> ledger, TURN_LENGTH, evidence::add, (scope, certificate) -> {});
+        clusters = new ConsensusClusters(
+                consensusHost, slow, () -> ledger, TURN_LENGTH, evidence::add, (scope, certificate) -> {});
         return clusters;
     }
 

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /**
  * Runs four members, of which the first one lies, and is two nodes with one key. The schedule determines the leader of each turn, and which
@@ -94,6 +95,7 @@ final class TwinsSchedule {
         private final Digest id;
         private final RandomGenerator random;
         private final ReceiptConsensus consensus;
+        private final List<Message> certificates = new ArrayList<>();
         private int height;
 
         Node(final int index, final Factory factory) {
@@ -218,6 +220,11 @@ final class TwinsSchedule {
                 entries.forEach(entry -> undecided.remove(ByteBuffer.wrap(entry)));
             }
             return true;
+        }
+
+        @Override
+        public void onCertificate(final Message certificate) {
+            certificates.add(certificate);
         }
 
         @Override
@@ -370,6 +377,17 @@ final class TwinsSchedule {
                 .filter(Node::isHonest)
                 .map(node -> node.consensus.proven().size())
                 .toList();
+    }
+
+    /** Returns whether the records of the last two members prove the lies of the first two, and no others. */
+    boolean isForkRecorded() {
+        final List<List<String>> records = nodes.subList(2, MEMBER_COUNT).stream()
+                .map(node -> node.certificates.stream().map(Branches::line).toList())
+                .toList();
+        return Branches.compare(SCOPE, records.getFirst(), records.getLast(), KEYS::isValid).evidence().stream()
+                .map(Evidence::liar)
+                .collect(Collectors.toSet())
+                .equals(Set.copyOf(MEMBERS.subList(0, 2)));
     }
 
     /** Returns what is wrong, or null. */

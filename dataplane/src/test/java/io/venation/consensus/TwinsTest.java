@@ -93,6 +93,7 @@ final class TwinsTest {
                             .toArray();
                     final TwinsSchedule schedule = new TwinsSchedule(
                             options, seed, (int) (seed % 3) + 1, 2, TwinsSchedule.Wrong.NOTHING, TwinsTest::member);
+                    assertTrue(!schedule.isForked() || schedule.isForkRecorded(), () -> "seed=" + seed);
                     final List<Integer> counts = schedule.provenCounts();
                     assertNull(schedule.failure(), () -> "seed=" + seed);
                     assertTrue(

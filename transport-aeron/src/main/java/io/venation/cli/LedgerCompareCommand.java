@@ -64,7 +64,8 @@ final class LedgerCompareCommand implements Callable<Integer> {
         try {
             final Scope scope = scope(files.getFirst());
             if (!scope.equals(scope(files.getLast()))) {
-                throw new CommandFailure(files.getLast() + ": belongs to another epoch or ledger than " + files.getFirst());
+                throw new CommandFailure(
+                        files.getLast() + ": belongs to another epoch or ledger than " + files.getFirst());
             }
             result = Branches.compare(
                     scope, () -> lines(files.getFirst()), () -> lines(files.getLast()), Certificate::isValid);
@@ -112,7 +113,9 @@ final class LedgerCompareCommand implements Callable<Integer> {
         try {
             final InputStream input = new BufferedInputStream(Files.newInputStream(file));
             opened.add(input);
-            return Stream.generate(() -> line(input)).takeWhile(Objects::nonNull).iterator();
+            return Stream.generate(() -> line(input))
+                    .takeWhile(Objects::nonNull)
+                    .iterator();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -32,7 +32,8 @@ import picocli.CommandLine.Spec;
             "If the lost members can start again, start them instead. Then no change is lost.",
             "",
             "If the members do not trust each other, the ledger stops when more than a third of them are lost. More than a third must"
-                    + " remain. Run the command at each of them, with the same nodes. It exits with 1 until the last one has confirmed.",
+                    + " remain. Run the command at each of them, with the same nodes. It exits with 1 until the last one has confirmed."
+                    + " If they print different heights, repeat it at those with a lower one.",
             "",
             "Example:",
             "  venation ledger recover"
@@ -47,8 +48,9 @@ final class LedgerRecoverCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "NODE",
             arity = "0..*",
-            description = "The next members, with the node that runs the command: their addresses, or ids from"
-                    + " `venation node status --json` (default: this node, and two others if they run. With --trust nobody: all running members, and as few others as necessary).")
+            description =
+                    "The next members, with the node that runs the command: their addresses, or ids from"
+                            + " `venation node status --json` (default: this node, and two others if they run. With --trust nobody: all running members, and as few others as necessary).")
     private List<String> next = List.of();
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
@@ -61,7 +63,8 @@ final class LedgerRecoverCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         if (next.size() > Epoch.STRANGER_LIMIT) {
             throw new ParameterException(
-                    spec.commandLine(), next.size() + " nodes: at most " + Epoch.STRANGER_LIMIT + " can keep the ledger");
+                    spec.commandLine(),
+                    next.size() + " nodes: at most " + Epoch.STRANGER_LIMIT + " can keep the ledger");
         }
         final List<Map<?, ?>> nodes;
         List<NodeId> members;

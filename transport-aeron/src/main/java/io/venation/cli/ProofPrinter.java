@@ -222,7 +222,10 @@ record ProofPrinter(Console console, String name, boolean json, Set<Digest> memb
     static String describe(final Recovery recovery) {
         final String members = recovery.confirmers().isEmpty()
                 ? "member " + NodeId.of(recovery.node())
-                : "members " + recovery.confirmers().stream().map(node -> NodeId.of(node).toString()).collect(Collectors.joining(", "));
+                : "members "
+                        + recovery.confirmers().stream()
+                                .map(node -> NodeId.of(node).toString())
+                                .collect(Collectors.joining(", "));
         return "recovered at height " + recovery.state().height() + " by " + members;
     }
 }

@@ -49,6 +49,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -239,12 +240,21 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
                 certificates::add);
         plan = new EpochPlan(
                 thread, clock, clusters, self, () -> node, () -> lies.all().keySet());
-        final Supplier<List<Digest>> sources =
-                () -> Stream.concat(clusters.others().stream(), shared.neighbours.get().stream())
-                        .distinct()
-                        .toList(); // the members have new frames first
-        frames = new LedgerFrames(output, thread, () -> store, sources, shared.peers.counters());
+        frames = new LedgerFrames(output, thread, () -> store, this::sources, shared.peers.counters());
         messages = new LedgerMessages(thread, frames, plan, consensus, () -> node);
+    }
+
+    /**
+     * Returns the nodes that may have the frames of a state. The members have new frames first. One that has just sent a message comes
+     * before the others, because a request to a stopped member takes seconds.
+     */
+    private List<Digest> sources() {
+        final Digest running = messages.lastVoter();
+        return Stream.concat(
+                        clusters.others().stream().sorted(Comparator.comparing(member -> !member.equals(running))),
+                        shared.neighbours.get().stream())
+                .distinct()
+                .toList();
     }
 
     /** Starts the main ledger of a node, with the media driver for all its ledgers. */

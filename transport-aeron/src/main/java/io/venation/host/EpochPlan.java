@@ -142,7 +142,8 @@ final class EpochPlan {
 
     /** Returns whether this node has signed a change, or is about to. A later signature would replace that one. */
     private boolean hasOtherPlan() {
-        return wanted != null || node.get().plannedChanges().values().stream().anyMatch(signers -> signers.contains(self));
+        return wanted != null
+                || node.get().plannedChanges().values().stream().anyMatch(signers -> signers.contains(self));
     }
 
     /** Returns whether this node leads the ledger, and its log is too long. */

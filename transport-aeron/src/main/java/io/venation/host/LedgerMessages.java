@@ -39,6 +39,7 @@ final class LedgerMessages {
     private final EpochPlan plan;
     private final Protocol consensus;
     private final Supplier<LedgerNode> node;
+    private volatile Digest lastVoter;
 
     /**
      * Creates a decoder.
@@ -72,6 +73,11 @@ final class LedgerMessages {
                 || schemaId == ProposalDecoder.SCHEMA_ID;
     }
 
+    /** Returns the sender of the last message for the consensus, or null. */
+    Digest lastVoter() {
+        return lastVoter;
+    }
+
     /** Decodes a message of another node, and passes it on. */
     void receive(final Digest from, final DirectBuffer message, final int length) {
         final MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(message, 0);
@@ -83,6 +89,7 @@ final class LedgerMessages {
             }
             if (header.schemaId() == ProposalDecoder.SCHEMA_ID) {
                 final Message decoded = consensusCodec.decode(message, 0, length);
+                lastVoter = from;
                 final Inbox target = ConsensusCodec.requestsFrames(decoded) ? wantInbox : inbox;
                 target.add(from, length, () -> consensus.onMessage(from, decoded));
                 return;

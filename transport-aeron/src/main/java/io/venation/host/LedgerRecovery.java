@@ -87,8 +87,8 @@ final class LedgerRecovery {
                     + names(epoch.members(), ", "));
         }
         if (!epoch.trust().allows(next.size())) {
-            throw new IOException(next.size() + " nodes cannot keep this ledger: it needs " + epoch.trust().sizes()
-                    + " members. Name other nodes, or start more nodes with --ledger");
+            throw new IOException(next.size() + " nodes cannot keep this ledger: it needs "
+                    + epoch.trust().sizes() + " members. Name other nodes, or start more nodes with --ledger");
         }
     }
 
@@ -106,14 +106,17 @@ final class LedgerRecovery {
             throw new IOException(WORKS + ledger.arguments());
         }
         if (epoch.trust() == Epoch.Trust.MEMBERS // otherwise members can run, and refuse to vote
-                && hasQuorum(epoch) && (epoch.members().size() > 1 || !self.equals(ledger.leader()))) {
+                && hasQuorum(epoch)
+                && (epoch.members().size() > 1 || !self.equals(ledger.leader()))) {
             throw new IOException(SILENT + ledger.arguments());
         }
     }
 
     private boolean hasQuorum(final Epoch epoch) {
         final int count = ledger.runningMembers().size();
-        return epoch.trust() == Epoch.Trust.MEMBERS ? 2 * count > epoch.members().size() : count >= epoch.approvalCount();
+        return epoch.trust() == Epoch.Trust.MEMBERS
+                ? 2 * count > epoch.members().size()
+                : count >= epoch.approvalCount();
     }
 
     /** Tells a user of a node that is no member what to do. */
@@ -178,7 +181,7 @@ final class LedgerRecovery {
             throw new IOException(WORKS + ledger.arguments());
         }
         throw new IOException("this member has confirmed the recovery at height " + plan.height() + ", and waits for "
-                + names(missing, ", ") + ". Run there, or repeat it at the member with the lower height: venation ledger recover "
+                + names(missing, ", ") + ". Run there: venation ledger recover "
                 + names(plan.members().stream().map(NodeId::digest).toList(), " ") + ledger.arguments());
     }
 

@@ -76,7 +76,8 @@ final class MemberChoice {
         final List<Digest> running = presentNs.keySet().stream()
                 .filter(node -> isPresent(node, nowNs) && !liars.contains(node) && !excluded.test(node))
                 .sorted(Comparator.<Digest, Boolean>comparing(node -> !members.contains(node))
-                        .thenComparing(Comparator.naturalOrder())).toList();
+                        .thenComparing(Comparator.naturalOrder()))
+                .toList();
         for (final Digest node : running) {
             if (members.contains(node) || !Epoch.Trust.NOBODY.allows(next.size())) {
                 next.add(node);

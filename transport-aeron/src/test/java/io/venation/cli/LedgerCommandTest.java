@@ -11,16 +11,19 @@ import io.venation.host.Invitation;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeDirectory;
 import io.venation.host.VenationNode;
+import io.venation.ledger.Epoch;
 import io.venation.ledger.MapProof;
 import io.venation.ledger.OrderedMap;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
+import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
@@ -368,5 +371,50 @@ final class LedgerCommandTest {
                 "/dev/stdin",
                 "--dir",
                 path("a") + ""));
+    }
+
+    @Test
+    void shouldRecoverMembersThatTrustNobody() throws Exception {
+        final List<VenationNode> all = new ArrayList<>();
+        for (final String name : List.of("a", "b", "c", "d", "e", "f")) {
+            all.add(launch(name, address(), true));
+        }
+        final List<String> addresses = all.stream().map(VenationNode::address).toList();
+        all.getFirst()
+                .ledger()
+                .replaceMembers(all.subList(0, 4).stream().map(VenationNode::id).toList(), Epoch.Trust.NOBODY);
+        Turns.until(() -> all.stream().allMatch(node -> node.ledger().epoch().trust() == Epoch.Trust.NOBODY));
+        output(ledger("c", "put", "colour", "green"));
+        assertEquals("green\n", output(ledger("d", "get", "colour", "--latest")));
+        assertFails("the ledger works", ledger("c", "recover", "--yes"));
+        Turns.until(() -> all.get(2).ledger().hasLatestState()
+                && all.get(2).ledger().state().equals(all.get(3).ledger().state()));
+        all.get(0).close();
+        all.get(1).close();
+
+        final CommandRun first = ledger("c", "recover", "--yes");
+        assertFails("and waits for " + addresses.get(3) + ". Run there", first);
+        final String[] command =
+                (first.err().replaceFirst("(?s).*venation ledger ", "").strip() + " --yes").split(" ");
+        CommandRun last = ledger("d", command);
+        if (last.exitCode() != 0) { // this member has a later state
+            last = ledger("c", command);
+        }
+        assertTrue(output(last).startsWith("recovered at height "), last::toString);
+        assertEquals(
+                Set.copyOf(addresses.subList(2, 6)),
+                Set.of(last.out().strip().replaceFirst(".*Members: ", "").split(", ")));
+        output(ledger("e", "put", "colour", "blue", "--if", "green"));
+        final Path proof = path("proof");
+        output(ledger("f", "get", "colour", "--latest", "--proof", proof + ""));
+        final String inspected = output(CommandRun.of("inspect", proof + ""));
+        assertTrue(
+                inspected.contains(
+                        " by members " + all.get(2).id() + ", " + all.get(3).id()),
+                inspected);
+
+        final String record = "/evidence/2.certificates";
+        final String compared = output(CommandRun.of("ledger", "compare", path("c") + record, path("d") + record));
+        assertTrue(compared.matches("[1-9]\\d* certificates, evidence against 0 members\n"), compared);
     }
 }

@@ -118,6 +118,23 @@ final class StrangersLedgerTest {
         assertEquals(List.of(), errors);
     }
 
+    /** So the records of certificates have a limited length. */
+    @Test
+    void shouldBeginAnEpochAfterManyRounds() throws Exception {
+        launchFour(false);
+        final Epoch first = nodes.getFirst().ledger().epoch();
+        nodes.forEach(node -> node.ledger().limitRounds(20));
+        final Path records = folder.resolve("a/evidence");
+        for (int i = 0;
+                !Files.exists(records.resolve(first.number() + 2 + ".certificates"))
+                        || Files.exists(records.resolve(first.number() + ".certificates"));
+                i++) {
+            put(nodes.getFirst(), "key" + i);
+        }
+        assertEquals(first.members(), nodes.getFirst().ledger().epoch().members());
+        assertEquals(List.of(), errors);
+    }
+
     @Test
     void shouldRefuseAStore() throws Exception {
         final VenationNode strangers = launch("a", FreePort.find(PORT_COUNT), null);
