@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -108,8 +109,15 @@ public class StoreFiles {
      */
     public void replace(final Path path, final ByteBuffer bytes) throws IOException {
         final Path temporary = temporary(path);
+        if (Files.isSymbolicLink(temporary)) {
+            Files.delete(temporary);
+        }
         try (FileChannel channel = open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+                temporary,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.WRITE,
+                LinkOption.NOFOLLOW_LINKS)) {
             write(channel, bytes, 0);
             force(temporary, channel);
         } catch (final IOException e) {
