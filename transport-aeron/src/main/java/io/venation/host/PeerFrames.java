@@ -34,6 +34,9 @@ final class PeerFrames implements FrameSource {
     /** A silent node gets no request for this time, unless no other node answers. It may not use the ledger. */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
 
+    /** A node that needs longer for a request comes after the others, for {@link #PAUSE_NS}. So a liar cannot stay the first one. */
+    private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private static final long SHORTEST_FRAME_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final byte[] MISSING = {};
 
@@ -47,6 +50,9 @@ final class PeerFrames implements FrameSource {
     private final BlockingQueue<Answer> answers = new ArrayBlockingQueue<>(2 * REQUEST_LIMIT);
     /** By node that did not answer the last time: when. */
     private final Map<Digest, Long> silentNs = new HashMap<>();
+
+    /** The same for a node that has answered slowly. */
+    private final Map<Digest, Long> slowNs = new HashMap<>();
     /** A node has {@link #SILENCE_NS} for a whole request, and each valid frame adds this time. So a liar cannot delay every answer. */
     private long frameNs = SHORTEST_FRAME_NS;
 
@@ -99,9 +105,10 @@ final class PeerFrames implements FrameSource {
         final int wantedCount = missing.size();
         final long nowNs = System.nanoTime();
         silentNs.values().removeIf(sinceNs -> nowNs - sinceNs > PAUSE_NS);
+        slowNs.values().removeIf(sinceNs -> nowNs - sinceNs > PAUSE_NS);
         final Set<Digest> silent = Set.copyOf(silentNs.keySet());
         final List<Digest> ordered = nodes.get().stream()
-                .sorted(Comparator.comparing(silent::contains))
+                .sorted(Comparator.<Digest, Boolean>comparing(silent::contains).thenComparing(slowNs::containsKey))
                 .toList();
         boolean isAnswered = false;
         for (final Digest node : ordered) {
@@ -139,7 +146,8 @@ final class PeerFrames implements FrameSource {
                 Requests.encodeCluster((to, header) -> new GetFramesEncoder()
                         .wrapAndApplyHeader(to, 0, header)
                         .putDigests(digests, 0, digests.length)));
-        long deadlineNs = System.nanoTime() + SILENCE_NS;
+        final long startNs = System.nanoTime();
+        long deadlineNs = startNs + SILENCE_NS;
         while (!waiting.isEmpty()) {
             final Answer answer = next(Math.min(SILENCE_NS, deadlineNs - System.nanoTime()));
             if (answer == null) {
@@ -153,6 +161,9 @@ final class PeerFrames implements FrameSource {
             }
         }
         silentNs.remove(node);
+        if (System.nanoTime() - startNs > SLOW_NS) {
+            slowNs.put(node, System.nanoTime());
+        }
         return true;
     }
 

@@ -11,6 +11,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -46,10 +47,14 @@ final class PeerFramesTest {
     }
 
     private void fetch() {
+        fetch(frames);
+    }
+
+    private void fetch(final PeerFrames source) {
         try (Arena arena = Arena.ofConfined()) {
             final long address = arena.allocate(32, Long.BYTES).address();
             digest.write(address);
-            assertNotEquals(FrameSource.NOT_FOUND, frames.get(address));
+            assertNotEquals(FrameSource.NOT_FOUND, source.get(address));
         }
     }
 
@@ -67,6 +72,23 @@ final class PeerFramesTest {
         fetch();
         fetch();
         assertEquals(List.of(FIRST, SECOND, SECOND), asked);
+    }
+
+    @Test
+    void shouldAskASlowNodeLast() {
+        final PeerFrames[] source = {null};
+        source[0] = new PeerFrames(
+                () -> List.of(FIRST, SECOND),
+                (node, request) -> {
+                    asked.add(node);
+                    CompletableFuture.delayedExecutor(node.equals(FIRST) ? 600 : 0, TimeUnit.MILLISECONDS)
+                            .execute(() -> source[0].onFrame(node, digest, frame));
+                },
+                counters);
+        fetch(source[0]);
+        asked.clear();
+        fetch(source[0]);
+        assertEquals(SECOND, asked.getFirst());
     }
 
     /** Each of its answers comes in time. */
