@@ -85,6 +85,23 @@ public record CommitReceipt(
                 && epoch.hasSigned(network, state, certificate, signatures);
     }
 
+    /**
+     * Checks the receipt without the history of its ledger.
+     *
+     * @param members of the ledger, from a source that you trust.
+     * @return true if it proves the command and its result. Of 3f + 1 members, f + 1 must have signed; otherwise a majority.
+     */
+    public boolean isSignedBy(final List<Digest> members) {
+        final Epoch.Trust trust = Epoch.Trust.NOBODY.allows(members.size()) ? Epoch.Trust.NOBODY : Epoch.Trust.MEMBERS;
+        return trust.allows(members.size())
+                && isValid(network(), new Epoch(state.membersSince(), 0, members, trust), Certificate::isValid);
+    }
+
+    /** Returns whether a file with these first two bytes is a receipt. */
+    public static boolean isReceipt(final byte... firstBytes) {
+        return firstBytes.length >= 2 && firstBytes[0] == MAGIC.charAt(0) && firstBytes[1] == MAGIC.charAt(1);
+    }
+
     /** Returns the epoch that begins with the receipt of a {@link LogCommand.Close}. Null for other commands. */
     @Override
     public Epoch next() {

@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
             "",
             "FILE can also be a proof from `venation link prove` or `venation node tell`. The command then prints which nodes"
                     + " had the data. With --json, it prints the data too, in Base64. For a proof from `venation ledger get`,"
-                    + " it prints the value, and which members have signed it.",
+                    + " it prints the value, and which members have signed it. A receipt of a ledger from a Java program needs --members.",
             "",
             "Example:",
             "  venation inspect receipts"

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.consensus.Evidence;
 import io.venation.host.DeliveryProof;
+import io.venation.ledger.CommandResult;
+import io.venation.ledger.CommitReceipt;
 import io.venation.ledger.LedgerState;
 import io.venation.ledger.MapProof;
 import io.venation.ledger.NamedProof;
@@ -15,6 +17,7 @@ import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,13 +42,17 @@ record ProofPrinter(Console console, String name, boolean json, Set<Digest> memb
     }
 
     static boolean isProofOfValue(final byte... firstBytes) {
-        return MapProof.isProof(firstBytes) || NamedProof.isProof(firstBytes);
+        return MapProof.isProof(firstBytes) || NamedProof.isProof(firstBytes) || CommitReceipt.isReceipt(firstBytes);
     }
 
     void print(final byte... proof) {
         String command = "link prove DIR SEQUENCE";
         if (Evidence.isEvidence(proof)) {
             print(evidence(proof));
+            return;
+        }
+        if (CommitReceipt.isReceipt(proof)) {
+            print(receipt(proof));
             return;
         }
         try {
@@ -81,6 +88,46 @@ record ProofPrinter(Console console, String name, boolean json, Set<Digest> memb
         throw new CommandFailure(
                 name + ": proves nothing, because it is damaged or forged. Copy it again from the node that has"
                         + " made it");
+    }
+
+    private CommitReceipt receipt(final byte... proof) {
+        if (members.isEmpty()) {
+            throw new CommandFailure(
+                    name + ": a receipt does not prove who the members of its ledger are. Add --members with their ids."
+                            + " List them: venation ledger members --json");
+        }
+        try {
+            final CommitReceipt receipt = CommitReceipt.parse(proof);
+            if (receipt.isSignedBy(List.copyOf(members))) {
+                return receipt;
+            }
+        } catch (final IllegalArgumentException e) {
+            // reported below
+        }
+        throw new CommandFailure(name + ": the receipt is damaged, or too few of these members have signed it");
+    }
+
+    private void print(final CommitReceipt proven) {
+        final CommandResult applied = proven.applied();
+        final String command = HexFormat.of().formatHex(applied.command());
+        final String result = HexFormat.of().formatHex(applied.result());
+        final List<String> signers = proven.certificate().signatures().stream()
+                .map(vote -> NodeId.of(vote.node()).toString())
+                .toList();
+        if (json) {
+            final Map<String, Object> object = new LinkedHashMap<>();
+            object.put("ok", true);
+            object.put("ledger_id", proven.network().toString());
+            object.put("height", applied.height());
+            object.put("command_hex", command);
+            object.put("result_hex", result);
+            object.put("nodes", signers.stream().map(id -> Map.of("id", id)).toList());
+            console.line(Json.of(object));
+            return;
+        }
+        console.line("ledger %s at height %d: command %s, result %s"
+                .formatted(proven.network(), applied.height(), command, result));
+        signers.forEach(id -> console.line("signed by member " + id));
     }
 
     private void print(final Evidence proven) {

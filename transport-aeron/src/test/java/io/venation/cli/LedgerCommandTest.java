@@ -14,6 +14,7 @@ import io.venation.host.VenationNode;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.MapProof;
 import io.venation.ledger.OrderedMap;
+import io.venation.ledger.Outcome;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
 import io.venation.transfer.Turns;
@@ -21,13 +22,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -387,6 +391,7 @@ final class LedgerCommandTest {
         output(ledger("c", "put", "colour", "green"));
         assertEquals("green\n", output(ledger("d", "get", "colour", "--latest")));
         assertFails("the ledger works", ledger("c", "recover", "--yes"));
+        inspectReceipt(all);
         Turns.until(() -> all.get(2).ledger().hasLatestState()
                 && all.get(2).ledger().state().equals(all.get(3).ledger().state()));
         all.get(0).close();
@@ -416,5 +421,24 @@ final class LedgerCommandTest {
         final String record = "/evidence/2.certificates";
         final String compared = output(CommandRun.of("ledger", "compare", path("c") + record, path("d") + record));
         assertTrue(compared.matches("[1-9]\\d* certificates, evidence against 0 members\n"), compared);
+    }
+
+    /** Checks a receipt of the first four nodes offline. */
+    private void inspectReceipt(final List<VenationNode> all) throws Exception {
+        final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        final byte[] command = OrderedMap.put(new byte[] {1}, new byte[] {2});
+        all.getFirst().ledger().submit(new UnsafeBuffer(command), 0, command.length, true, outcome::complete);
+        final byte[] receipt = outcome.get().receipt().toBytes();
+        final List<String> ids = all.stream().map(node -> node.id().toString()).toList();
+        final String members = String.join(",", ids.subList(0, 4));
+        final String text = output(CommandRun.withInput(receipt, "inspect", "-", "--members", members));
+        assertTrue(
+                text.contains("command " + HexFormat.of().formatHex(command) + ", result 00\nsigned by member "), text);
+        assertFails("Add --members", CommandRun.withInput(receipt, "inspect", "-"));
+        assertFails(
+                "too few of these members",
+                CommandRun.withInput(receipt, "inspect", "-", "--members", String.join(",", ids.subList(3, 6))));
+        receipt[receipt.length - 1] ^= 1; // of the result
+        assertFails("is damaged", CommandRun.withInput(receipt, "inspect", "-", "--members", members));
     }
 }
