@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Collects the confirmations for the {@link Recovery} of a ledger whose members do not trust each other.
@@ -21,11 +24,17 @@ import java.util.Set;
  * <p>A node signs only when its user calls, and forgets all confirmations if it stops. One thread, that of the host.
  */
 final class Confirmations {
+    /** A member that does not repeat its confirmation for this time has stopped, and has forgotten it. */
+    private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(10);
+
     private final Host host;
     private final LedgerProtocol protocol;
 
     /** By member, including this one: its latest recovery, which has only its own confirmation. */
     private final Map<Digest, Recovery> confirmed = new HashMap<>();
+
+    /** By other member: when it has last sent its recovery. */
+    private final Map<Digest, Long> heardNs = new HashMap<>();
 
     /** Members whose confirmation this node has checked since the last {@link #repeat}. Each check takes several signatures. */
     private final Set<Digest> checked = new HashSet<>();
@@ -65,7 +74,10 @@ final class Confirmations {
         final Digest network = history.network();
         final LedgerState state = last.state();
         final Epoch next = Epoch.confirmed(history, sorted(nodes), state);
-        final long timeMs = Math.max(host.clockMs(), protocol.state().logTimeMs());
+        final long timeMs = Stream.of(state, protocol.state(), history.firstState())
+                .filter(Objects::nonNull)
+                .mapToLong(LedgerState::logTimeMs)
+                .reduce(host.clockMs(), Math::max);
         confirmed.remove(host.self());
         host.signer()
                 .sign(
@@ -87,7 +99,8 @@ final class Confirmations {
     /** Sends the confirmation of this node, and removes those that no longer count. Call this method once a second. */
     void repeat() {
         checked.clear();
-        confirmed.values().removeIf(recovery -> !isCurrent(recovery));
+        confirmed.values().removeIf(recovery -> !isCurrent(recovery) || isWithdrawn(recovery.node()));
+        heardNs.keySet().retainAll(confirmed.keySet());
         final Recovery own = confirmed.get(host.self());
         if (own != null) {
             final Confirm message = new Confirm(own);
@@ -98,21 +111,32 @@ final class Confirmations {
         }
     }
 
+    private boolean isWithdrawn(final Digest member) {
+        return !member.equals(host.self()) && host.nanoTime() - heardNs.get(member) > SILENCE_NS;
+    }
+
+    /** Returns whether the old members have signed a state after the one that this node has confirmed, but with an earlier time. */
+    boolean isInDoubt() {
+        final Recovery own = confirmed.get(host.self());
+        return own != null && protocol.state() != null && protocol.state().isAfter(own.state());
+    }
+
     private boolean isCurrent(final Recovery recovery) {
         final EpochHistory history = protocol.history();
         return recovery.next().generation() == history.latest().generation() + 1
                 && history.latest().trust() == Epoch.Trust.NOBODY
                 && history.latest().members().contains(recovery.node())
+                && recovery.next()
+                        .members()
+                        .contains(recovery.node()) // otherwise it could choose a state that it withholds
                 && history.signers(recovery.state()) != null
+                && !recovery.isOutdatedBy(history.firstState())
                 && !protocol.isOutdated(recovery);
     }
 
     /** Handles the confirmation of another member. */
     void onMessage(final Digest from, final Recovery recovery) {
-        if (!from.equals(recovery.node())
-                || !isCurrent(recovery)
-                || recovery.equals(confirmed.get(from))
-                || !checked.add(from)) {
+        if (!from.equals(recovery.node()) || !isCurrent(recovery) || !checked.add(from)) {
             return;
         }
         final EpochHistory history = protocol.history();
@@ -120,6 +144,7 @@ final class Confirmations {
                 && history.isValid(recovery.state(), recovery.certificate())
                 && history.areValid(recovery)) {
             confirmed.put(from, recovery);
+            heardNs.put(from, host.nanoTime());
             complete();
         }
     }

@@ -322,15 +322,17 @@ public final class EpochHistory {
         while (size < epochs.size() && epochs.get(size).generation() < recovered.generation()) {
             size++;
         }
-        return size < epochs.size() && epochs.get(size).number() < recovered.number()
-                ? new EpochHistory(
-                        nonce,
-                        network,
-                        earlierRecovery,
-                        signatures,
-                        epochs.subList(0, size),
-                        proofs.subList(0, size - 1))
-                : this;
+        return size < epochs.size() && epochs.get(size).number() < recovered.number() ? first(size) : this;
+    }
+
+    private EpochHistory first(final int size) {
+        return new EpochHistory(
+                nonce, network, earlierRecovery, signatures, epochs.subList(0, size), proofs.subList(0, size - 1));
+    }
+
+    /** Returns this history without its latest epoch, which must have a proof. */
+    EpochHistory withoutLatest() {
+        return first(epochs.size() - 1);
     }
 
     private boolean accepts(final Recovery recovery) {
@@ -347,7 +349,14 @@ public final class EpochHistory {
             return recovery.confirmations().isEmpty();
         }
         final List<Digest> remaining = old.remainingIn(recovery.next().members());
-        return remaining.size() >= old.survivorCount() && remaining.equals(recovery.confirmers());
+        return remaining.size() >= old.survivorCount()
+                && remaining.equals(recovery.confirmers())
+                && !recovery.isOutdatedBy(firstState());
+    }
+
+    /** Returns the state with which the latest epoch has begun, or null if this history does not know it. */
+    LedgerState firstState() {
+        return proofs.isEmpty() ? null : proofs.getLast().state();
     }
 
     /** Returns whether the signature and the confirmations of a recovery are valid. */

@@ -24,6 +24,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Runs the ledger in a node. If the node is a member, it applies the log, signs the states, and sends receipts. In any case,
@@ -153,13 +154,22 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         end();
         accuse();
         requestState();
-        confirmations.repeat();
+        repeatConfirmation();
         // Check this first. The next line sends writes again, even if another node has merged them.
         final boolean isPostponed = postponesCopy();
         provisionalWrites.repeat();
         states.record(); // record() and follow() come last, because they fail if the disk is full
         if (!isPostponed) {
             follow();
+        }
+    }
+
+    /** If the old members work again, their first blocks have the time from before the outage. A later command ends the confirmation. */
+    private void repeatConfirmation() {
+        confirmations.repeat();
+        if (confirmations.isInDoubt() && client.waitingCount() == 0) {
+            client.submit(new UnsafeBuffer(new byte[0]), 0, 0, true, outcome -> {});
+            sendCommands();
         }
     }
 
@@ -221,7 +231,8 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
 
     private boolean isBehind(final LedgerMember member, final LedgerState state) {
         return members.get(member.epoch()) == member
-                && state.height() > member.machine().height();
+                && state.height() >= member.machine().height() // the member may have postponed this state
+                && state.isAfter(member.machine().state());
     }
 
     /**

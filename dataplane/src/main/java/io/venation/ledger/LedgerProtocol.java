@@ -430,18 +430,28 @@ public final class LedgerProtocol implements Protocol {
         return proof instanceof Recovery && !isTooLate(proof) && !history.isValid(proof);
     }
 
+    /** Returns whether the latest epoch has begun with a recovery, and this node knows no state of it. */
+    private boolean hasOpenRecovery() {
+        return !history.proofs().isEmpty()
+                && history.proofs().getLast() instanceof final Recovery last
+                && !isFinal(last, state());
+    }
+
     private boolean isRival(final Digest node) {
         return rival != null && node.equals(rivalNode);
     }
 
     /** Requests the next part of a rival history. A node reads one at a time, so that others cannot keep it busy. */
     private void readRival(final Digest from) {
-        if (history.latest().trust() == Epoch.Trust.NOBODY) {
-            return; // a former member could invent one of any length
+        final boolean isDistrusting = history.latest().trust() == Epoch.Trust.NOBODY;
+        if (isDistrusting && !hasOpenRecovery()) {
+            return;
         }
         final long nowNs = host.nanoTime();
         if (nowNs - rivalNs >= RIVAL_NS) {
-            rival = founding;
+            rival = isDistrusting
+                    ? history.withoutLatest()
+                    : founding; // former members could invent one from the start
             rivalNode = from;
             rivalNs = nowNs;
         }

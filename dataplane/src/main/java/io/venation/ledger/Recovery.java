@@ -91,7 +91,7 @@ public record Recovery(
      *
      * @param latest certified state, or null.
      */
-    boolean isOutdatedBy(final LedgerState latest) {
+    public boolean isOutdatedBy(final LedgerState latest) {
         return latest != null && confirmations.stream().anyMatch(each -> each.timeMs < latest.logTimeMs());
     }
 

@@ -50,7 +50,7 @@ final class LedgerRecoverCommand implements Callable<Integer> {
             arity = "0..*",
             description =
                     "The next members, with the node that runs the command: their addresses, or ids from"
-                            + " `venation node status --json` (default: this node, and two others if they run. With --trust nobody: all running members, and as few others as necessary).")
+                            + " `venation node status --json` (default: this node, and two others if they run. With --trust nobody: all running members, and other nodes instead of the lost ones).")
     private List<String> next = List.of();
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")

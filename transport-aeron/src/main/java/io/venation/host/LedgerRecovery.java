@@ -68,7 +68,7 @@ final class LedgerRecovery {
                     + ", because it has the state. You can replace it later: venation ledger members NODE…"
                     + ledger.arguments());
         }
-        requireMembers(epoch, next);
+        requireMembers(epoch, next, nodes.isEmpty());
         final LedgerState last = ledger.recoveredState(next);
         if (last == null) {
             throw new IOException(
@@ -80,11 +80,18 @@ final class LedgerRecovery {
         return new RecoveryPlan(last.height(), last.logTimeMs(), ids(next), ids(lost));
     }
 
-    private void requireMembers(final Epoch epoch, final List<Digest> next) throws IOException {
+    private void requireMembers(final Epoch epoch, final List<Digest> next, final boolean isDefault)
+            throws IOException {
         if (epoch.remainingIn(next).size() < epoch.survivorCount()) {
             throw new IOException("the members do not trust each other, so " + epoch.survivorCount()
                     + " of them must confirm a recovery, and be among the next members. Start more of these: "
                     + names(epoch.members(), ", "));
+        }
+        if (isDefault
+                && epoch.trust() == Epoch.Trust.NOBODY
+                && next.size() < epoch.members().size()) {
+            throw new IOException("only " + next.size() + " nodes run for a ledger of "
+                    + epoch.members().size() + " members. Start more nodes with --ledger");
         }
         if (!epoch.trust().allows(next.size())) {
             throw new IOException(next.size() + " nodes cannot keep this ledger: it needs "

@@ -1,6 +1,5 @@
 package io.venation.host;
 
-import io.venation.ledger.Epoch;
 import io.venation.receipt.Digest;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -68,22 +67,16 @@ final class MemberChoice {
     }
 
     /**
-     * Returns the members after the loss of more than a third: all that run, and as few other nodes as a ledger needs. Each member gets
-     * the same result if it sees the same nodes. The result is too short if too few nodes run.
+     * Returns the members after the loss of more than a third: all that run, and other nodes instead of the rest. With fewer members, the
+     * remaining liars could be too many. The result is shorter only if too few nodes run.
      */
     List<Digest> strangers(final List<Digest> members, final Set<Digest> liars, final long nowNs) {
-        final List<Digest> next = new ArrayList<>();
-        final List<Digest> running = presentNs.keySet().stream()
+        return presentNs.keySet().stream()
                 .filter(node -> isPresent(node, nowNs) && !liars.contains(node) && !excluded.test(node))
                 .sorted(Comparator.<Digest, Boolean>comparing(node -> !members.contains(node))
                         .thenComparing(Comparator.naturalOrder()))
+                .limit(members.size())
                 .toList();
-        for (final Digest node : running) {
-            if (members.contains(node) || !Epoch.Trust.NOBODY.allows(next.size())) {
-                next.add(node);
-            }
-        }
-        return next;
     }
 
     /**

@@ -6,7 +6,9 @@ import io.venation.ledger.EpochHistory;
 import io.venation.ledger.EpochProof;
 import io.venation.ledger.Ledger;
 import io.venation.ledger.LedgerDefinition;
+import io.venation.ledger.LedgerState;
 import io.venation.ledger.Outcome;
+import io.venation.ledger.Recovery;
 import io.venation.ledger.StateProof;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -57,6 +59,9 @@ final class RemoteLedger implements Ledger, AutoCloseable {
     private final AtomicLong submittedCount = new AtomicLong();
     private volatile EpochHistory history;
     private volatile boolean isClosed;
+
+    /** The latest state whose signatures this object has checked, or null. It can outdate the confirmation of a recovery. */
+    private LedgerState verified;
     /** Time for a receipt. It doubles after a failure, so that a slow ledger can answer too. */
     private volatile long patienceMs = FIRST_PATIENCE_MS;
 
@@ -127,6 +132,7 @@ final class RemoteLedger implements Ledger, AutoCloseable {
                         || !Arrays.equals(sent.applied().command(), command)) {
                     throw new IOException("the node has sent a wrong receipt");
                 }
+                note(sent.state());
                 return sent;
             });
             patienceMs = FIRST_PATIENCE_MS;
@@ -153,12 +159,21 @@ final class RemoteLedger implements Ledger, AutoCloseable {
     private synchronized void learn(final StateProof proof) throws IOException {
         EpochHistory later = history;
         for (final EpochProof change : proof.changes()) {
-            later = later.with(change);
+            if (!(change instanceof final Recovery recovery && recovery.isOutdatedBy(verified))) {
+                later = later.with(change);
+            }
         }
         if (!later.isValid(proof.state(), proof.certificate())) { // the founder can invent the changes in a proof
             throw new IOException("the node has sent a state of another ledger, or of former members");
         }
         history = later;
+        note(proof.state());
+    }
+
+    private synchronized void note(final LedgerState valid) {
+        if (valid.isAfter(verified) && !history.isOfFormerMembers(valid)) {
+            verified = valid;
+        }
     }
 
     /** Returns the map with all commands that have an outcome. */

@@ -8,7 +8,10 @@ import io.venation.receipt.Digest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class MemberChoiceTest {
@@ -81,5 +84,20 @@ final class MemberChoiceTest {
         assertEquals(List.of(c, b, d), choice.survivors(c, zones::get, nowNs));
         assertTrue(choice.isPresent(b, nowNs));
         assertFalse(choice.isPresent(a, nowNs));
+    }
+
+    /** With four members, the liars among the remaining ones could sign a state alone. */
+    @Test
+    void shouldReplaceAllLostStrangers() {
+        final MemberChoice strangers = new MemberChoice();
+        final List<Digest> all = LongStream.range(0, 11)
+                .mapToObj(i -> new Digest(i, 0, 0, 0))
+                .sorted()
+                .toList();
+        all.subList(0, 8).forEach(each -> strangers.onPresent(each, 0));
+        assertEquals(
+                Stream.concat(all.subList(4, 8).stream(), all.subList(1, 4).stream())
+                        .toList(),
+                strangers.strangers(all.subList(4, 11), Set.of(all.getFirst()), 0));
     }
 }
