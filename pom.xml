@@ -535,7 +535,7 @@
         <sim.hours>10</sim.hours>
         <try.seconds>1200</try.seconds>
         <sim.nodes>1000</sim.nodes>
-        <sim.schedules>500000</sim.schedules>
+        <sim.schedules>532608</sim.schedules> <!-- all of up to three rounds, see TwinsTest -->
         <sim.seeds>50000</sim.seeds>
         <stress.options>-m quick -sc false</stress.options>
       </properties>

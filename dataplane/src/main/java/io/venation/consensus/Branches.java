@@ -1,12 +1,14 @@
 package io.venation.consensus;
 
 import io.venation.consensus.ConsensusMessage.Progress;
+import io.venation.ledger.Epoch;
 import io.venation.node.Certificate;
 import io.venation.node.Message;
 import io.venation.receipt.Digest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -15,14 +17,16 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Compares the certificates that two members have recorded in an epoch. If the members have decided different blocks, these certificates
- * prove the lies of at least f + 1 others, however long ago the branches have parted.
+ * prove the lies of at least f + 1 others, even if the fork is old.
  *
- * <p>A record is text, so a reader can continue behind a damaged line:
+ * <p>A record is text, so a reader can continue after a damaged line:
  *
  * <pre>
- *   venation-certificates-1 NETWORK EPOCH ID     the {@link Scope}
- *   Base64 of a Progress message                 one line for each certificate
+ *   venation-certificates-1 NETWORK EPOCH     id of the ledger and encoded Epoch, both hexadecimal
+ *   Base64 of a Progress message              one line for each certificate
  * </pre>
+ *
+ * <p>Immutable.
  */
 public final class Branches {
     private static final String MAGIC = "venation-certificates-1";
@@ -36,24 +40,37 @@ public final class Branches {
      */
     public record Result(long count, List<Evidence> evidence) {}
 
-    private Branches() {}
+    private final Committee committee;
+    private final Scope scope;
+    private final Predicate<Certificate> signatures;
 
-    /** Returns the first line of a record. */
-    public static String header(final Scope scope) {
-        return MAGIC + " " + scope.network() + " " + scope.epoch() + " " + scope.id();
+    Branches(final Committee committee, final Predicate<Certificate> signatures) {
+        this.committee = committee;
+        this.signatures = signatures;
+        scope = committee.scope();
     }
 
     /**
-     * Decodes the first line of a record.
+     * Prepares a comparison.
      *
+     * @param header     first line of both records.
+     * @param signatures checks the signatures of a certificate.
      * @throws IllegalArgumentException if it is another line.
      */
-    public static Scope scope(final String header) {
+    public static Branches of(final String header, final Predicate<Certificate> signatures) {
         final String[] words = header.split(" ");
-        if (words.length != 4 || !MAGIC.equals(words[0])) {
+        if (words.length != 3 || !MAGIC.equals(words[0])) {
             throw new IllegalArgumentException("does not begin with " + MAGIC);
         }
-        return new Scope(Digest.parse(words[1]), Long.parseLong(words[2]), Digest.parse(words[3]));
+        final Epoch epoch = Epoch.parse(HexFormat.of().parseHex(words[2]));
+        return new Branches(
+                new Committee(Scope.of(Digest.parse(words[1]), epoch), epoch.members(), Committee.TURN_LENGTH),
+                signatures);
+    }
+
+    /** Returns the first line of a record. */
+    public static String header(final Digest network, final Epoch epoch) {
+        return MAGIC + " " + network + " " + HexFormat.of().formatHex(epoch.toBytes());
     }
 
     /** Returns the line for the argument of {@link BlockLog#onCertificate}. */
@@ -64,73 +81,91 @@ public final class Branches {
     }
 
     /**
-     * Compares two records. It reads them side by side, so its memory does not depend on their length.
+     * Compares two records. It reads them side by side, so its memory does not depend on their length. A check of all signatures takes
+     * minutes, so it makes one only if it finds invalid evidence without.
      *
-     * @param scope      of both records.
-     * @param one        lines of a member. Those without a certificate have no effect.
-     * @param other      lines of another member.
-     * @param signatures checks the signatures of a certificate.
+     * @param one   lines of a member. Those without a certificate have no effect.
+     * @param other lines of another member.
      * @return only valid evidence.
      */
-    public static Result compare(
-            final Scope scope,
-            final Iterable<String> one,
-            final Iterable<String> other,
-            final Predicate<Certificate> signatures) {
-        final Result unchecked = read(scope, one, other, certificate -> true); // all checks would take minutes
+    public Result compare(final Iterable<String> one, final Iterable<String> other) {
+        final Result unchecked = merge(new Lines(one, false), new Lines(other, false));
         return unchecked.evidence.stream().allMatch(evidence -> evidence.isValid(signatures))
                 ? unchecked
-                : read(scope, one, other, signatures);
+                : merge(new Lines(one, true), new Lines(other, true));
     }
 
-    private static Result read(
-            final Scope scope,
-            final Iterable<String> one,
-            final Iterable<String> other,
-            final Predicate<Certificate> signatures) {
+    private Result merge(final Lines one, final Lines other) {
         final List<Evidence> found = new ArrayList<>();
         final ByzantineDetector detector = new ByzantineDetector(scope, found::add);
-        final List<Iterator<String>> lines = List.of(one.iterator(), other.iterator());
-        final Progress[] next = {null, null};
         long count = 0;
-        while (true) {
-            for (int i = 0; i < next.length; i++) {
-                while (next[i] == null && lines.get(i).hasNext()) {
-                    next[i] = parse(lines.get(i).next(), scope, signatures);
+        for (; one.next != null || other.next != null; count++) {
+            final Lines first = one.next == null || other.next != null && other.round < one.round ? other : one;
+            detector.add(first.next.highest());
+            if (first.next.timeouts() != null) {
+                detector.add(first.next.timeouts());
+            }
+            first.advance();
+        }
+        return new Result(count, found);
+    }
+
+    /** Reads the certificates of a record. */
+    private final class Lines {
+        private final Iterator<String> lines;
+        private final boolean checksAll;
+
+        /** The next certificate, or null at the end; and its round. */
+        private Progress next;
+
+        private long round;
+
+        Lines(final Iterable<String> record, final boolean checksAll) {
+            lines = record.iterator();
+            this.checksAll = checksAll;
+            advance();
+        }
+
+        /** Checks each line with a distant round. A wrong one would delay this record until the detector has forgotten the other one. */
+        void advance() {
+            while (lines.hasNext()) {
+                next = parse(lines.next());
+                if (next != null
+                        && isQuorum(next)
+                        && (!checksAll && Math.abs((double) next.highest().round() - round) < Committee.TURN_LENGTH
+                                || isSigned(next))) {
+                    round = next.highest().round();
+                    return;
                 }
             }
-            final int first = next[0] == null
-                            || next[1] != null
-                                    && next[1].highest().round()
-                                            < next[0].highest().round()
-                    ? 1
-                    : 0;
-            if (next[first] == null) {
-                return new Result(count, found);
-            }
-            detector.add(next[first].highest());
-            if (next[first].timeouts() != null) {
-                detector.add(next[first].timeouts());
-            }
-            next[first] = null;
-            count++;
+            next = null;
         }
     }
 
-    /** Returns null for a header, and for a line that is damaged or forged. */
-    private static Progress parse(final String line, final Scope scope, final Predicate<Certificate> signatures) {
+    /** Returns null for a header, and for a damaged line. */
+    private static Progress parse(final String line) {
         try {
             final byte[] bytes = Base64.getDecoder().decode(line);
-            return CODEC.decode(new UnsafeBuffer(bytes), 0, bytes.length) instanceof final Progress progress
-                            && isSigned(progress, scope, signatures)
-                    ? progress
-                    : null;
+            return (Progress) CODEC.decode(new UnsafeBuffer(bytes), 0, bytes.length);
         } catch (final IllegalArgumentException | ClassCastException e) {
             return null;
         }
     }
 
-    private static boolean isSigned(final Progress line, final Scope scope, final Predicate<Certificate> signatures) {
+    private boolean isQuorum(final Progress line) {
+        final BlockCertificate block = line.highest();
+        final TimeoutCertificate turn = line.timeouts();
+        return (block.equals(committee.startCertificate())
+                        || committee.isQuorum(block.votes().stream()
+                                .map(Certificate.Vote::node)
+                                .toList()))
+                && (turn == null
+                        || committee.isQuorum(turn.timeouts().stream()
+                                .map(TimeoutCertificate.Timeout::node)
+                                .toList()));
+    }
+
+    private boolean isSigned(final Progress line) {
         final BlockCertificate block = line.highest();
         final TimeoutCertificate turn = line.timeouts();
         return (block.votes().isEmpty()

@@ -75,7 +75,7 @@ public final class ConsensusClusters implements Clusters, Protocol {
     private final Supplier<LedgerNode> ledger;
     private final int turnLength;
     private final Consumer<Evidence> evidence;
-    private final BiConsumer<Scope, Message> certificates;
+    private final BiConsumer<Epoch, Message> certificates;
     private final Map<Epoch, Member> members = new HashMap<>();
     /** The last states of all members, also of planned epochs that this node has not started again. */
     private final Map<Epoch, Durable> states = new LinkedHashMap<>();
@@ -108,7 +108,7 @@ public final class ConsensusClusters implements Clusters, Protocol {
             final Supplier<LedgerNode> ledger,
             final int turnLength,
             final Consumer<Evidence> evidence,
-            final BiConsumer<Scope, Message> certificates) {
+            final BiConsumer<Epoch, Message> certificates) {
         this.host = host;
         this.others = others;
         this.ledger = ledger;
@@ -128,7 +128,7 @@ public final class ConsensusClusters implements Clusters, Protocol {
     }
 
     private Scope scope(final Epoch epoch) {
-        return new Scope(ledger.get().history().network(), epoch.number(), Digest.of(epoch.toBytes()));
+        return Scope.of(ledger.get().history().network(), epoch);
     }
 
     /** Ends the members of earlier epochs. */
@@ -390,7 +390,6 @@ public final class ConsensusClusters implements Clusters, Protocol {
     /** Orders the commands of one epoch. It is the host of its consensus. */
     private final class Member extends HostDecorator implements BlockLog {
         private final Epoch epoch;
-        private final Scope scope;
         private final Digest id;
         private final ReceiptConsensus consensus;
         /** The last message, so that the host encodes it only once for all members. */
@@ -406,7 +405,7 @@ public final class ConsensusClusters implements Clusters, Protocol {
         Member(final Epoch epoch) {
             super(host);
             this.epoch = epoch;
-            scope = scope(epoch);
+            final Scope scope = scope(epoch);
             id = scope.id();
             consensus =
                     new ReceiptConsensus(this, new Committee(scope, epoch.members(), turnLength), node -> true, this);
@@ -471,7 +470,7 @@ public final class ConsensusClusters implements Clusters, Protocol {
         @Override
         public void onCertificate(final Message certificate) {
             if (epoch.number() <= ledger.get().history().latest().number()) { // otherwise it may never begin
-                certificates.accept(scope, certificate);
+                certificates.accept(epoch, certificate);
             }
         }
 

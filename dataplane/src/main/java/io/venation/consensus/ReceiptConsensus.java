@@ -220,11 +220,12 @@ public class ReceiptConsensus implements Protocol {
         }
     }
 
-    /** Does everything that is possible now. */
+    /** Does everything that is possible now. The vote comes first, so that another thread writes it while this one applies blocks. */
     private void proceed() {
-        chain.apply();
         voteForCandidate();
-        propose();
+        chain.apply();
+        voteForCandidate(); // the path to the candidate may have been too long
+        propose(true);
     }
 
     private void voteForCandidate() {
@@ -274,8 +275,8 @@ public class ReceiptConsensus implements Protocol {
         return block;
     }
 
-    /** Proposes a block, if it is this member's turn. It can be empty, so that the last commands are decided. */
-    private boolean propose() {
+    /** Proposes a block, if it is this member's turn. An empty block lets the members decide the last commands. */
+    private boolean propose(final boolean canBeEmpty) {
         final long round = round();
         if (!self.equals(committee.leader(round)) || safety.state().lastRound() >= round || isWriting) {
             return false;
@@ -287,7 +288,8 @@ public class ReceiptConsensus implements Protocol {
         }
         final List<Digest> frames = pool.next(ancestors);
         if (frames.isEmpty()
-                && ancestors.stream().allMatch(block -> block.frames().isEmpty())) {
+                && (!canBeEmpty
+                        || ancestors.stream().allMatch(block -> block.frames().isEmpty()))) {
             return false;
         }
         final long parentMs = blocks.timeMs(parent);
@@ -318,8 +320,9 @@ public class ReceiptConsensus implements Protocol {
         if (certificate != null) {
             checks.add(certificate);
             chain.learn(certificate);
+            final boolean hasProposed = propose(false); // first, as for a vote
             chain.apply();
-            if (!propose()) {
+            if (!hasProposed && !propose(true)) {
                 others.send(progress());
             }
         }

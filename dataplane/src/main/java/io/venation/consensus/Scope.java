@@ -1,5 +1,6 @@
 package io.venation.consensus;
 
+import io.venation.ledger.Epoch;
 import io.venation.node.Statement;
 import io.venation.receipt.Digest;
 import java.util.List;
@@ -16,6 +17,11 @@ public record Scope(Digest network, long epoch, Digest id) {
     /** Shortens the hash, because a slot also contains a round. */
     public Scope {
         id = new Digest(id.word0(), id.word1(), id.word2(), 0);
+    }
+
+    /** Returns the scope of an epoch of a ledger. */
+    static Scope of(final Digest network, final Epoch epoch) {
+        return new Scope(network, epoch.number(), Digest.of(epoch.toBytes()));
     }
 
     /** Returns the statement that a member signs to vote. A member votes once in a round. */

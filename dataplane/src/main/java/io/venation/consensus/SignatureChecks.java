@@ -51,7 +51,10 @@ final class SignatureChecks {
     void check(final Digest node, final Statement statement, final Signature signature, final Runnable then) {
         final Digest from = sender;
         final Signed signed = new Signed(node, statement, signature);
-        if (signatures.contains(signed)) {
+        final boolean isKnown = signatures.contains(signed);
+        if (isKnown
+                && (statement.kind() != Statement.Kind.COMMANDS
+                        || !running.containsKey(from))) { // frames keep their order
             then.run();
             return;
         }
@@ -59,7 +62,7 @@ final class SignatureChecks {
         if (checks.size() == RUNNING_LIMIT) {
             return;
         }
-        verify(signed, checks.next(isValid -> {
+        final Consumer<Boolean> result = checks.next(isValid -> {
             if (checks.size() == 0) {
                 running.remove(from);
             }
@@ -68,7 +71,12 @@ final class SignatureChecks {
                 add(signed);
                 then.run();
             }
-        }));
+        });
+        if (isKnown) {
+            result.accept(true);
+        } else {
+            verify(signed, result);
+        }
     }
 
     /** Checks a signature once for all frames of its group. */

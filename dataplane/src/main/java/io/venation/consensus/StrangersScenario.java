@@ -192,8 +192,8 @@ public class StrangersScenario implements Scenario {
         }
     }
 
-    /** Returns how many members lie. Tests plant more than f. */
-    int liarCount(final Committee members) {
+    /** Returns how many members lie. */
+    private int liarCount(final Committee members) {
         return world.random().nextInt(4) == 0 ? 0 : members.faultLimit();
     }
 

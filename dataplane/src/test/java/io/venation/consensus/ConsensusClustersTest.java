@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.consensus.ConsensusMessage.Answered;
@@ -21,10 +22,12 @@ import io.venation.node.Signature;
 import io.venation.node.Signer;
 import io.venation.node.Statement;
 import io.venation.receipt.Digest;
+import io.venation.receipt.ReceiptLayout;
 import io.venation.sim.Fault;
 import io.venation.sim.World;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -544,8 +547,10 @@ final class ConsensusClustersTest {
 
         submitMany(0, 64);
         submit(0, true);
-        world.run(300);
-        assertEquals(0, missingCount(), "a receipt does not wait");
+        world.run(100);
+        final long roundCount = stranger(0).clusters().roundCount(latest());
+        awaitOutcomes();
+        assertEquals(roundCount, stranger(0).clusters().roundCount(latest()), "a receipt needs no Tick");
     }
 
     /** Lets four of seven nodes keep the ledger, and stops the last two members. Returns members for a recovery. */
@@ -596,27 +601,120 @@ final class ConsensusClustersTest {
     @Test
     void shouldRefuseARecoveryAfterTheOldMembersHaveWorked() {
         final List<Digest> next = loseTwoMembers();
-        final List<Message> confirmations = new ArrayList<>();
-        stranger(1).isLost = message -> FalseStates.isConfirmation(message) && confirmations.add(message);
-        assertTrue(node(0).recover(next));
-        world.run(2_000);
-        final Message proof = FalseStates.recovery(world, confirmations.getFirst(), nodes.get(1));
-        final Message alone = FalseStates.recovery(world, confirmations.getFirst());
+        submit(6, true); // its block has the time from before the outage
+        final Message confirmation = withheldConfirmation(next);
+        final Message proof = FalseStates.recovery(world, confirmation, nodes.get(1));
+        final Message alone = FalseStates.recovery(world, confirmation);
         node(6).onMessage(nodes.get(1), alone);
         world.run(2_000);
         assertEquals(2, latest().number(), "one confirmation is not enough");
         assertNotSame(node(6).history(), node(6).history().with(FalseStates.proofOf(proof)), "two are");
 
         startLostMembers();
-        for (int i = 0; i < 2; i++) {
-            submit(0, true);
-            awaitOutcomes();
-        }
-        world.run(3_000);
+        awaitOutcomes();
+        world.run(5_000);
         assertNull(node(0).missingConfirmations());
         IntStream.range(0, nodes.size()).forEach(i -> node(i).onMessage(nodes.get(1), proof));
         world.run(3_000);
         assertEquals(2, latest().number());
+
+        replaceMembers(List.of(nodes.get(0), nodes.get(1), nodes.get(2), nodes.get(6)), Epoch.Trust.NOBODY, 3);
+        world.run(3_000);
+        assertSame(
+                node(0).history(),
+                node(0).history().with(FalseStates.proofOf(proof)),
+                "also without a state of the new members");
+    }
+
+    /** Lets the first member confirm a recovery. Returns its message to the second one, which ignores it. */
+    private Message withheldConfirmation(final List<Digest> next) {
+        final List<Message> confirmations = new ArrayList<>();
+        stranger(1).isLost = message -> FalseStates.isConfirmation(message) && confirmations.add(message);
+        assertTrue(node(0).recover(next));
+        world.run(2_000);
+        return confirmations.getLast();
+    }
+
+    /** The first member confirms two lists. The second one completes both, and shows the one that loses to a node that was off. */
+    @Test
+    void shouldLeaveARecoveryThatARivalHasReplaced() {
+        final List<Digest> next = loseTwoMembers();
+        final List<Message> proofs = Stream.of(next, List.of(nodes.get(0), nodes.get(1), nodes.get(4), nodes.get(6)))
+                .map(members -> FalseStates.recovery(world, withheldConfirmation(members), nodes.get(1)))
+                .sorted(Comparator.comparingLong(
+                        proof -> FalseStates.proofOf(proof).next().number()))
+                .toList();
+        world.crash(nodes.get(6));
+        node(0).onMessage(nodes.get(1), proofs.getFirst());
+        submit(0, true);
+        awaitOutcomes();
+        world.run(3_000);
+        final Epoch recovered = latest();
+
+        world.start(nodes.get(6));
+        node(6).onMessage(nodes.get(1), proofs.getLast());
+        assertTrue(node(6).history().latest().number() > recovered.number());
+        world.run(20_000);
+        assertEquals(recovered, node(6).history().latest());
+        assertEquals(recovered, latest());
+    }
+
+    @Test
+    void shouldForgetTheConfirmationOfAMemberThatHasStopped() {
+        final List<Digest> next = loseTwoMembers();
+        assertTrue(node(0).recover(next));
+        world.run(2_000);
+        world.crash(nodes.get(0));
+        world.start(nodes.get(0));
+        world.run(15_000);
+        assertTrue(node(1).recover(next));
+        world.run(3_000);
+        assertEquals(List.of(nodes.get(0)), node(1).missingConfirmations());
+    }
+
+    /** The member misses the block with the Tick, and the others have forgotten it. They cannot decide another one without this member. */
+    @Test
+    void shouldContinueWithAStateThatItHasPostponed() {
+        start(1, EnumSet.noneOf(Fault.class));
+        replaceMembers(nodes.subList(0, 4), Epoch.Trust.NOBODY, 1);
+        submit(0, true);
+        awaitOutcomes();
+        submit(0, true);
+        world.run(100);
+        submitMany(0, 64);
+        world.run(100);
+        assertTrue(node(3).state().height() < outcomes.get(submittedCount - 1).height());
+        stranger(3).isLost = message -> true;
+        world.run(3_000);
+        world.crash(nodes.get(2));
+        submit(0, true); // the members give up a turn, and write their state without the block
+        world.run(3_000);
+        for (final Digest node : nodes.subList(0, 2)) {
+            world.crash(node);
+            world.start(node);
+        }
+        stranger(3).isLost = message -> false;
+        submit(0, true);
+        awaitOutcomes();
+    }
+
+    @Test
+    void shouldReportInvalidFrames() {
+        start(1, EnumSet.noneOf(Fault.class));
+        replaceMembers(nodes.subList(0, 4), Epoch.Trust.NOBODY, 1);
+        final UnsafeBuffer entry = new UnsafeBuffer(new byte[200]);
+        stranger(3).clusters().offer(latest(), entry, entry.capacity());
+        entry.putByte(ReceiptLayout.BUDGET_OFFSET, (byte) 1);
+        stranger(4).clusters().offer(latest(), entry, entry.capacity());
+        world.run(3_000);
+        assertEquals(
+                Map.of(
+                        nodes.get(3),
+                        "a frame with a wrong receipt or signature",
+                        nodes.get(4),
+                        "a frame with an impossible budget"),
+                stranger(0).invalid);
+        assertEquals(Map.of(), node(0).lies());
     }
 
     /** The first member has missed the last state, and its user confirms first. */

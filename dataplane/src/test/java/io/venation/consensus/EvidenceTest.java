@@ -23,6 +23,7 @@ import io.venation.receipt.Digest;
 import io.venation.sim.World;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.EnumSet;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
@@ -176,33 +177,46 @@ final class EvidenceTest {
                         .group());
     }
 
-    /** Returns the line for a certificate of a branch, with one vote. */
-    private String line(final long round, final long parentRound, final long branch) {
-        final Ballot ballot = new Ballot(round, new Digest(round, branch, 0, 0), parentRound, Ballot.NONE);
-        final Certificate.Vote vote = new Certificate.Vote(liar, world.sign(liar, scope.statement(ballot)));
-        return Branches.line(new Progress(new BlockCertificate(ballot, List.of(vote)), null));
+    /** Returns the line for a certificate of a branch. */
+    private String line(final long round, final long parentRound, final List<Digest> voters) {
+        final Ballot ballot = new Ballot(round, voters.getLast(), parentRound, Ballot.NONE);
+        final List<Certificate.Vote> votes = voters.stream()
+                .map(node -> new Certificate.Vote(node, world.sign(node, scope.statement(ballot))))
+                .toList();
+        return Branches.line(new Progress(new BlockCertificate(ballot, votes), null));
     }
 
     /** One branch ends in round 2. The other one begins after the first turn, and is longer than the memory of a running member. */
     @Test
     void shouldProveAnOldForkWithTheRecordsOfTwoMembers() {
-        final List<String> one = List.of(Branches.header(scope), line(1, 0, 1), line(2, 1, 1));
-        final List<String> other = new ArrayList<>(List.of(Branches.line(new Progress(
-                start,
-                new TimeoutCertificate(
-                        1_000,
-                        List.of(new TimeoutCertificate.Timeout(
-                                liar, 0, world.sign(liar, scope.statement(1_000, 0)))))))));
+        final List<Digest> members = List.of(liar, world.newId(), world.newId(), world.newId());
+        final List<Digest> first = members.subList(0, 3);
+        final List<Digest> second = List.of(liar, members.get(1), members.get(3));
+        final Committee committee = new Committee(scope, members, Committee.TURN_LENGTH);
+        final List<String> one = List.of(line(1, 0, first), line(2, 1, first));
+        final TimeoutCertificate turn = new TimeoutCertificate(
+                1_000,
+                second.stream()
+                        .map(node ->
+                                new TimeoutCertificate.Timeout(node, 0, world.sign(node, scope.statement(1_000, 0))))
+                        .toList());
+        final List<String> other =
+                new ArrayList<>(List.of(Branches.line(new Progress(committee.startCertificate(), turn))));
         for (long round = 1_001; round < 10_000; round++) {
-            other.add(line(round, round == 1_001 ? 0 : round - 1, 2));
+            other.add(line(round, round == 1_001 ? 0 : round - 1, second));
         }
-        assertEquals(scope, Branches.scope(one.getFirst()));
-        assertEquals(
-                List.of(), Branches.compare(scope, other, other, world::isValid).evidence());
-        final Branches.Result result = Branches.compare(scope, other, one, world::isValid);
+        final Branches branches = new Branches(committee, world::isValid);
+        assertEquals(List.of(), branches.compare(other, other).evidence());
+        final Branches.Result result = branches.compare(other, one);
         assertEquals(other.size() + 2, result.count());
         assertEquals(
-                List.of(liar), result.evidence().stream().map(Evidence::liar).toList());
+                members.subList(0, 2),
+                result.evidence().stream().map(Evidence::liar).toList());
         assertInstanceOf(Evidence.HiddenCertificate.class, result.evidence().getFirst());
+
+        final byte[] damaged = Base64.getDecoder().decode(one.getFirst());
+        damaged[18] = 1; // a high byte of the round
+        final List<String> rival = List.of(Base64.getEncoder().encodeToString(damaged), line(1_001, 0, first));
+        assertEquals(2, branches.compare(other, rival).evidence().size());
     }
 }

@@ -53,7 +53,7 @@ final class PlantedConsensusBugsTest {
                     }
                 })),
         FORGETS_ITS_LOCK_AT_A_RESTART(
-                4,
+                3,
                 () -> of((host, committee, log) -> new Member(host, committee, log) {
                     @Override
                     void restore(final Durable durable) {
@@ -69,7 +69,7 @@ final class PlantedConsensusBugsTest {
                     }
                 })),
         VOTES_BEFORE_THE_FSYNC(
-                24,
+                52,
                 () -> of((host, committee, log) -> new Member(
                         new HostDecorator(host) {
                             @Override

@@ -543,4 +543,23 @@ final class ReceiptConsensusTest {
                 List.of(0, 16, 3),
                 frames.stream().map(frame -> frame.group().size()).distinct().toList());
     }
+
+    /** The check of the group ends before that of an earlier frame. */
+    @Test
+    void shouldKeepTheOrderWithinAGroup() {
+        final SignatureChecks signatures = new SignatureChecks(new AttackedHost(null), committee);
+        final Digest other = members.get(3);
+        final Statement first = committee.scope().statement(members.get(0));
+        final Statement group = committee.scope().statement(null, members);
+        final List<Integer> order = new ArrayList<>();
+        signatures.begin(other);
+        signatures.check(other, first, world.sign(other, first), () -> order.add(0));
+        signatures.check(other, group, world.sign(other, group), () -> order.add(1));
+        List.copyOf(checks).get(1).run();
+        signatures.check(other, group, world.sign(other, group), () -> order.add(2));
+        List.copyOf(checks).get(0).run();
+        signatures.check(other, group, world.sign(other, group), () -> order.add(3));
+        List.copyOf(checks).get(2).run();
+        assertEquals(List.of(0, 1, 2, 3), order);
+    }
 }

@@ -7,9 +7,12 @@ import io.venation.node.HostDecorator;
 import io.venation.node.Message;
 import io.venation.node.Protocol;
 import io.venation.node.StateChange;
+import io.venation.receipt.Digest;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -28,6 +31,9 @@ public final class StrangerNode implements Protocol {
     final List<Evidence> evidence = new ArrayList<>();
     /** Errors after which a member of this node has ended. */
     final List<Throwable> failures = new ArrayList<>();
+    /** By node: the problem of its last invalid frame. */
+    final Map<Digest, String> invalid = new HashMap<>();
+
     /** How long the disk of the ledger needs in addition. */
     long forceMs;
     /** Selects messages that do not arrive. */
@@ -80,10 +86,13 @@ public final class StrangerNode implements Protocol {
                     if ("fail".equals(method.getName())) {
                         failures.add((Throwable) arguments[1]);
                     }
+                    if ("onInvalid".equals(method.getName())) {
+                        invalid.put((Digest) arguments[0], (String) arguments[1]);
+                    }
                     return method.invoke(others, arguments);
                 });
         clusters = new ConsensusClusters(
-                consensusHost, slow, () -> ledger, TURN_LENGTH, evidence::add, (scope, certificate) -> {});
+                consensusHost, slow, () -> ledger, TURN_LENGTH, evidence::add, (epoch, certificate) -> {});
         return clusters;
     }
 
@@ -123,7 +132,7 @@ public final class StrangerNode implements Protocol {
     }
 
     @Override
-    public void onMessage(final io.venation.receipt.Digest from, final Message message) {
+    public void onMessage(final Digest from, final Message message) {
         if (isLost.test(message)) {
             return;
         }

@@ -384,10 +384,11 @@ final class TwinsSchedule {
         final List<List<String>> records = nodes.subList(2, MEMBER_COUNT).stream()
                 .map(node -> node.certificates.stream().map(Branches::line).toList())
                 .toList();
-        return Branches.compare(SCOPE, records.getFirst(), records.getLast(), KEYS::isValid).evidence().stream()
-                .map(Evidence::liar)
-                .collect(Collectors.toSet())
-                .equals(Set.copyOf(MEMBERS.subList(0, 2)));
+        return new Branches(committee, KEYS::isValid)
+                .compare(records.getFirst(), records.getLast()).evidence().stream()
+                        .map(Evidence::liar)
+                        .collect(Collectors.toSet())
+                        .equals(Set.copyOf(MEMBERS.subList(0, 2)));
     }
 
     /** Returns what is wrong, or null. */

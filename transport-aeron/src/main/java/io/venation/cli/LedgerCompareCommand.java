@@ -2,7 +2,6 @@ package io.venation.cli;
 
 import io.venation.consensus.Branches;
 import io.venation.consensus.Evidence;
-import io.venation.consensus.Scope;
 import io.venation.node.Certificate;
 import io.venation.security.NodeId;
 import io.venation.store.StoreFiles;
@@ -62,13 +61,13 @@ final class LedgerCompareCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         final Branches.Result result;
         try {
-            final Scope scope = scope(files.getFirst());
-            if (!scope.equals(scope(files.getLast()))) {
+            final Branches branches = branches(files.getFirst());
+            branches(files.getLast());
+            if (!header(files.getFirst()).equals(header(files.getLast()))) {
                 throw new CommandFailure(
                         files.getLast() + ": belongs to another epoch or ledger than " + files.getFirst());
             }
-            result = Branches.compare(
-                    scope, () -> lines(files.getFirst()), () -> lines(files.getLast()), Certificate::isValid);
+            result = branches.compare(() -> lines(files.getFirst()), () -> lines(files.getLast()));
         } catch (final UncheckedIOException e) {
             throw e.getCause();
         } finally {
@@ -100,10 +99,14 @@ final class LedgerCompareCommand implements Callable<Integer> {
                         : result.count() + " certificates, evidence against " + lies.size() + " members");
     }
 
-    private Scope scope(final Path file) {
+    private String header(final Path file) {
         final Iterator<String> lines = lines(file);
+        return lines.hasNext() ? lines.next() : "";
+    }
+
+    private Branches branches(final Path file) {
         try {
-            return Branches.scope(lines.hasNext() ? lines.next() : "");
+            return Branches.of(header(file), Certificate::isValid);
         } catch (final IllegalArgumentException e) {
             throw new CommandFailure(file + ": contains no certificates of a member: " + e.getMessage());
         }

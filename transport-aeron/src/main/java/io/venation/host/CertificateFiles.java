@@ -1,14 +1,16 @@
 package io.venation.host;
 
 import io.venation.consensus.Branches;
-import io.venation.consensus.Scope;
+import io.venation.ledger.Epoch;
 import io.venation.node.Message;
+import io.venation.receipt.Digest;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
@@ -23,28 +25,27 @@ import org.agrona.ErrorHandler;
 final class CertificateFiles implements AutoCloseable {
     private static final String SUFFIX = ".certificates";
 
-    /** The files of the latest epochs stay. */
-    private static final int KEPT_COUNT = 2;
-
     private final Path directory;
+    private final Digest network;
     private final ErrorHandler errors;
 
     /** The open file and its epoch, or null. */
     private FileChannel file;
 
-    private Scope scope;
+    private Epoch opened;
     private long length;
     private boolean hasFailed;
 
-    CertificateFiles(final Path directory, final ErrorHandler errors) {
+    CertificateFiles(final Path directory, final Digest network, final ErrorHandler errors) {
         this.directory = directory;
+        this.network = network;
         this.errors = errors;
     }
 
     /** Appends a certificate. If the disk fails, reports it once, and tries again with the next one. */
-    void add(final Scope epoch, final Message certificate) {
+    void add(final Epoch epoch, final Message certificate) {
         try {
-            if (!epoch.equals(scope)) {
+            if (!epoch.equals(opened)) {
                 open(epoch);
             }
             write(Branches.line(certificate));
@@ -58,24 +59,28 @@ final class CertificateFiles implements AutoCloseable {
         }
     }
 
-    private void open(final Scope epoch) throws IOException {
+    private void open(final Epoch epoch) throws IOException {
         close();
         Files.createDirectories(directory);
+        deleteOld(epoch.number()); // first, because the disk can be full
         file = StoreFiles.open(
-                directory.resolve(epoch.epoch() + SUFFIX), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        length = file.size();
-        if (length <= Branches.header(epoch).length()) {
-            length = 0;
-        }
-        write(length == 0 ? Branches.header(epoch) : ""); // the last line can be cut off
-        scope = epoch;
+                directory.resolve(epoch.number() + SUFFIX),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE,
+                LinkOption.NOFOLLOW_LINKS);
+        final String header = Branches.header(network, epoch);
+        length = file.size() <= header.length() ? 0 : file.size();
+        write(length == 0 ? header : ""); // the last line can be cut off
+        opened = epoch;
+    }
+
+    /** Deletes the files before an epoch, except the last one. */
+    private void deleteOld(final long epoch) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            for (final Path old : files.filter(each -> number(each) > 0)
+            files.filter(each -> number(each) > 0 && number(each) < epoch)
                     .sorted(Comparator.comparingLong(CertificateFiles::number).reversed())
-                    .skip(KEPT_COUNT)
-                    .toList()) {
-                Files.delete(old);
-            }
+                    .skip(1)
+                    .forEach(old -> old.toFile().delete()); // if this fails, the next epoch tries again
         }
     }
 
@@ -94,6 +99,6 @@ final class CertificateFiles implements AutoCloseable {
     public void close() {
         CloseHelper.quietClose(file);
         file = null;
-        scope = null;
+        opened = null;
     }
 }

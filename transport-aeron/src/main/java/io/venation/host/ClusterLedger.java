@@ -217,7 +217,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         final NodeKey key = directory.keys().key();
         self = key.id().digest();
         lies = new ProvenLies(directory.evidence(), errors);
-        certificates = new CertificateFiles(directory.evidence(), errors);
+        certificates = new CertificateFiles(directory.evidence(), founding.network(), errors);
         site = new ClusterSite(shared.driver, shared.channels.name(), streams, directory.ledger(), errors);
         EpochMember.hideLogsWithoutArchive(site);
         thread = new NodeThread("ledger", this::releaseStore, errors);

@@ -135,12 +135,12 @@ final class EpochPlan {
      * @param roundCount of the latest epoch if its members do not trust each other, and this node is one of them; otherwise 0.
      */
     void renew(final long roundCount) {
-        if (isLogLong() || takeLossReport() || roundCount > roundLimit && !hasOtherPlan()) {
+        if (isLogLong() || takeLossReport() || roundCount > (hasOtherPlan() ? 2 : 1) * roundLimit) {
             propose(latest().members(), latest().trust());
         }
     }
 
-    /** Returns whether this node has signed a change, or is about to. A later signature would replace that one. */
+    /** Returns whether this node has signed a change, or is about to. The next signature replaces that one, so it waits longer. */
     private boolean hasOtherPlan() {
         return wanted != null
                 || node.get().plannedChanges().values().stream().anyMatch(signers -> signers.contains(self));
@@ -179,7 +179,10 @@ final class EpochPlan {
             chooseMembers(zones, isRemoved, trust);
             final Epoch latest = latest();
             final long nowNs = clock.nanoTime();
-            choice.exclude(other -> liars.get().contains(other) || isRemoved.test(other));
+            choice.exclude(other -> liars.get().contains(other)
+                    || isRemoved.test(other) // one liar could remove a member before this node knows the members
+                            && (latest.trust() == Epoch.Trust.MEMBERS
+                                    || !latest.members().contains(other)));
             if (wanted != null) {
                 return;
             }

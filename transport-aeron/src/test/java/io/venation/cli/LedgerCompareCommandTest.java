@@ -3,6 +3,7 @@ package io.venation.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.ledger.Epoch;
 import io.venation.node.Statement;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
@@ -16,40 +17,52 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares records that the test writes as FORMATS.md and WIRE.md define them. */
 final class LedgerCompareCommandTest {
     private static final Digest NETWORK = new Digest(1, 2, 3, 4);
-    private static final Digest EPOCH_ID = new Digest(5, 6, 7, 0);
-    private static final String HEADER = "venation-certificates-1 " + NETWORK + " 2 " + EPOCH_ID;
 
     @TempDir
     private Path folder;
+
+    private List<NodeKey> keys;
+    private Epoch epoch;
+    private String header;
 
     private NodeKey key(final String name) throws IOException {
         return new KeyDirectory(folder.resolve(name), new char[0]).key();
     }
 
-    /** Returns a certificate of round 1 with one vote. If the owner is not the signer, the vote is forged. */
-    private static String line(final long block, final NodeKey owner, final NodeKey signer) {
+    @BeforeEach
+    void makeKeys() throws IOException {
+        keys = List.of(key("a"), key("b"), key("c"), key("d"));
+        epoch = new Epoch(2, 1, keys.stream().map(key -> key.id().digest()).toList(), Epoch.Trust.NOBODY);
+        header = "venation-certificates-1 " + NETWORK + " " + HexFormat.of().formatHex(epoch.toBytes());
+    }
+
+    /** Returns a certificate of round 1 with three votes. If it is forged, the first voter makes all signatures. */
+    private String line(final long block, final boolean isForged, final NodeKey... voters) {
         final byte[] id = new Digest(block, 0, 0, 0).toBytes();
         final Digest value = Digest.of(ByteBuffer.allocate(72).put(id).array());
-        final Statement vote = new Statement(NETWORK, 2, Statement.Kind.VOTE, new Digest(1, 5, 6, 7), value);
-        return Base64.getEncoder()
-                .encodeToString(ByteBuffer.allocate(196)
-                        .order(ByteOrder.LITTLE_ENDIAN)
-                        .put(HexFormat.of().parseHex("000007000b000100")) // Progress
-                        .putInt(180)
-                        .putLong(1)
-                        .put(id)
-                        .put(new byte[40]) // the parent has round 0, and no block is decided
-                        .putShort((short) 96)
-                        .putShort((short) 1)
-                        .put(owner.publicKey())
-                        .put(signer.sign(vote.toBytes()))
-                        .array());
+        final Digest hash = Digest.of(epoch.toBytes());
+        final Digest slot = new Digest(1, hash.word0(), hash.word1(), hash.word2());
+        final Statement vote = new Statement(NETWORK, 2, Statement.Kind.VOTE, slot, value);
+        final ByteBuffer message = ByteBuffer.allocate(388)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .put(HexFormat.of().parseHex("000007000b000100")) // Progress
+                .putInt(372)
+                .putLong(1)
+                .put(id)
+                .put(new byte[40]) // the parent has round 0, and no block is decided
+                .putShort((short) 96)
+                .putShort((short) 3);
+        for (final NodeKey voter : voters) {
+            message.put(voter.publicKey()).put((isForged ? voters[0] : voter).sign(vote.toBytes()));
+        }
+        return Base64.getEncoder().encodeToString(message.array());
     }
 
     private CommandRun compare(final List<String> one, final List<String> other) throws IOException {
@@ -64,27 +77,41 @@ final class LedgerCompareCommandTest {
     }
 
     @Test
-    void shouldProveOnlyTheRealLiar() throws IOException {
-        final NodeKey liar = key("liar");
-        final NodeKey honest = key("honest");
-        final String second = line(2, liar, liar);
+    void shouldProveOnlyTheRealLiars() throws IOException {
+        final NodeKey liar = keys.getFirst();
+        final NodeKey stranger = key("e");
+        final Path file = folder.resolve("evidence/" + liar.id() + ".evidence");
+        final Path victim = Files.writeString(folder.resolve("victim"), "data");
+        Files.createSymbolicLink(Files.createDirectory(file.getParent()).resolve(file.getFileName() + ".new"), victim);
+        final String second = line(2, false, liar, keys.get(1), keys.get(3));
         final CommandRun run = compare(
-                List.of(HEADER, line(1, liar, liar), line(1, honest, honest)),
-                List.of(HEADER, second.substring(0, 100), "", "\0".repeat(20_000), line(2, honest, liar), second));
+                List.of(
+                        header,
+                        line(1, false, liar, keys.get(1), keys.get(2)),
+                        line(1, false, liar, keys.get(1), stranger)),
+                List.of(
+                        header,
+                        second.substring(0, 100),
+                        "",
+                        "\0".repeat(20_000),
+                        line(2, true, liar, keys.get(1), keys.get(2)),
+                        line(2, false, liar, keys.get(1), stranger),
+                        second));
         assertEquals(1, run.exitCode(), run::toString);
-        final String file =
-                folder.resolve("evidence/" + liar.id() + ".evidence").toString();
+        final List<?> lies = (List<?>) Json.parse(run.out()).get("lies");
+        assertEquals(2, lies.size(), run::toString);
         assertEquals(
-                List.of(Map.of("node", liar.id().toString(), "lie", "two votes in round 1", "file", file)),
-                Json.parse(run.out()).get("lies"));
-        assertEquals(0, CommandRun.of("inspect", file).exitCode());
+                Map.of("node", liar.id().toString(), "lie", "two votes in round 1", "file", file.toString()),
+                lies.getFirst());
+        assertEquals(0, CommandRun.of("inspect", file.toString()).exitCode());
+        assertEquals("data", Files.readString(victim));
     }
 
     @Test
     void shouldRefuseOtherFiles() throws IOException {
-        final CommandRun empty = compare(List.of(HEADER), List.of());
+        final CommandRun empty = compare(List.of(header), List.of());
         assertTrue(empty.err().contains("other: contains no certificates"), empty::toString);
-        final CommandRun later = compare(List.of(HEADER), List.of(HEADER.replace(" 2 ", " 3 ")));
+        final CommandRun later = compare(List.of(header), List.of(header.replace(" 02", " 03")));
         assertTrue(later.err().contains("belongs to another epoch"), later::toString);
     }
 }
