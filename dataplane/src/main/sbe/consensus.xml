@@ -78,7 +78,7 @@
     <field name="signature" id="1" type="SignatureWords"/>
     <field name="number" id="2" type="uint64" description="random, so that an entry has another digest if the node submits it again"/>
     <data name="entry" id="3" type="varBytes" description="an entry of the ledger"/>
-    <data name="group" id="4" type="varBytes" description="ids of 2 to 16 frames with this signature, 32 bytes each. Empty or absent if it covers only this frame"/>
+    <data name="group" id="4" type="varBytes" description="ids of 2 to 16 frames with this signature; empty or absent for one frame"/>
   </sbe:message>
   <sbe:message name="Want" id="9" description="requests a block and frames">
     <field name="block" id="1" type="Words" description="zeroes for none"/>
@@ -113,7 +113,7 @@
     <data name="highest" id="11" type="varBytes" description="BlockCertificate"/>
     <data name="state" id="12" type="varBytes" description="of the ledger at that position"/>
     <data name="timeouts" id="13" type="varBytes" description="TimeoutCertificate of the last turn that was given up, or empty"/>
-    <data name="groups" id="14" type="varBytes" description="for each frame: the number of ids in its group as u8, and the ids. Absent in earlier files"/>
+    <data name="groups" id="14" type="varBytes" description="for each frame: the number of its ids as u8, and the ids. Can be absent"/>
   </sbe:message>
 
   <!-- Messages between nodes with a ledger. -->

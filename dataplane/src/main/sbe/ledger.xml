@@ -180,7 +180,7 @@
     <data name="command" id="16" type="shortBytes" description="CommandResult"/>
   </sbe:message>
 
-  <sbe:message name="Recovery" id="20" description="begins an epoch after the loss of a majority">
+  <sbe:message name="Recovery" id="20" description="begins an epoch after the loss of too many members">
     <field name="magic" id="1" type="Magic" description="the letters PR"/>
     <field name="version" id="2" type="uint16" description="1"/>
     <field name="network" id="3" type="Words"/>

@@ -72,7 +72,7 @@
   <sbe:message name="MembersReplaced" id="17" description="answers a ReplaceMembers, when a majority of them has the state">
     <field name="missingCount" id="1" type="uint8" description="number of members that must sign the change too; then nothing has changed yet"/>
   </sbe:message>
-  <sbe:message name="Recover" id="18" description="from a user: gives the ledger other members after the loss of a majority">
+  <sbe:message name="Recover" id="18" description="from a user: gives the ledger other members after the loss of too many members">
     <field name="isConfirmed" id="1" type="BooleanType" description="otherwise the node only answers what would happen"/>
     <data name="nodes" id="2" type="varBytes" description="ids of up to 13 nodes, 32 bytes each; the node chooses if there is none"/>
   </sbe:message>

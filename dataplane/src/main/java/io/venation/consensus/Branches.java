@@ -82,7 +82,7 @@ public final class Branches {
 
     /**
      * Compares two records. It reads them side by side, so its memory does not depend on their length. A check of all signatures takes
-     * minutes, so it makes one only if it finds invalid evidence without.
+     * minutes, so the first pass skips most of them. If that pass finds invalid evidence, a second pass checks all.
      *
      * @param one   lines of a member. Those without a certificate have no effect.
      * @param other lines of another member.
@@ -126,7 +126,7 @@ public final class Branches {
             advance();
         }
 
-        /** Checks each line with a distant round. A wrong one would delay this record until the detector has forgotten the other one. */
+        /** Checks the signatures if the round jumps. Otherwise a forged round could stall this record, and hide a fork. */
         void advance() {
             while (lines.hasNext()) {
                 next = parse(lines.next());

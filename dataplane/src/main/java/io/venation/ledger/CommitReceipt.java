@@ -89,10 +89,10 @@ public record CommitReceipt(
      * Checks the receipt without the history of its ledger.
      *
      * @param members of the ledger, from a source that you trust.
-     * @return true if it proves the command and its result. Of 3f + 1 members, f + 1 must have signed; otherwise a majority.
+     * @param trust   of these members. It determines how many of them must have signed.
+     * @return true if it proves the command and its result.
      */
-    public boolean isSignedBy(final List<Digest> members) {
-        final Epoch.Trust trust = Epoch.Trust.NOBODY.allows(members.size()) ? Epoch.Trust.NOBODY : Epoch.Trust.MEMBERS;
+    public boolean isSignedBy(final List<Digest> members, final Epoch.Trust trust) {
         return trust.allows(members.size())
                 && isValid(network(), new Epoch(state.membersSince(), 0, members, trust), Certificate::isValid);
     }

@@ -130,7 +130,6 @@ final class Confirmations {
                         .members()
                         .contains(recovery.node()) // otherwise it could choose a state that it withholds
                 && history.signers(recovery.state()) != null
-                && !recovery.isOutdatedBy(history.firstState())
                 && !protocol.isOutdated(recovery);
     }
 

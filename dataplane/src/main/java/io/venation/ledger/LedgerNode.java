@@ -164,7 +164,10 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         }
     }
 
-    /** If the old members work again, their first blocks have the time from before the outage. A later command ends the confirmation. */
+    /**
+     * Repeats the confirmation of this node. If the old members work again, their first states can have a time before it. So this node
+     * submits an empty command. Its state has a later time, and cancels the confirmation.
+     */
     private void repeatConfirmation() {
         confirmations.repeat();
         if (confirmations.isInDoubt() && client.waitingCount() == 0) {

@@ -337,7 +337,8 @@ public final class LedgerProtocol implements Protocol {
 
     /** Returns whether the old members have worked after a confirmation. A state of former members proves nothing. */
     boolean isOutdated(final Recovery confirmed) {
-        return confirmed.isOutdatedBy(state()) && !history.isOfFormerMembers(state());
+        return confirmed.isOutdatedBy(history.firstState())
+                || confirmed.isOutdatedBy(state()) && !history.isOfFormerMembers(state());
     }
 
     /** Returns whether a majority has signed a state after a recovery, or after a rival of it. The state can be null. */
@@ -461,6 +462,9 @@ public final class LedgerProtocol implements Protocol {
     }
 
     private void onRivalProof(final Digest from, final EpochProof proof) {
+        if (history.latest().trust() == Epoch.Trust.NOBODY && isTooLate(proof)) {
+            return; // otherwise the rival could replace earlier epochs too
+        }
         final EpochHistory longer = rival.with(proof);
         if (longer != rival) {
             rival = longer;

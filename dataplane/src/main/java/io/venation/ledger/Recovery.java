@@ -15,7 +15,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Begins an epoch after a majority of the members was lost for good. The ledger continues from the last certified state that a
+ * Begins an epoch after too many members were lost for good. The ledger continues from the last certified state that a
  * surviving member has. All later commands are lost.
  *
  * <pre>
@@ -26,7 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>{@link Epoch#recovered} determines the number of the epoch. If two members recover the ledger at the same time, the higher
  * number counts at all nodes.
  *
- * @param state       that a majority has signed.
+ * @param state       that enough members have signed.
  * @param certificate their signatures.
  * @param next        the new epoch. The signer is one of its members, so that the others can fetch the state from it.
  * @param signature   of a member of the last epoch before.

@@ -66,9 +66,10 @@ public class ReplicatedStateMachine {
     /** See {@link #endBlock}. */
     private static final int PASSED_LIMIT = 64;
 
-    /** See {@link #endBlock}: fewest new commands for which a state waits, and most entries and blocks that it waits for. */
+    /** See {@link #endBlock}: the members postpone a state only after at least this number of new commands. */
     private static final int BUSY_COUNT = 64;
 
+    /** The members postpone no state after this number of entries and blocks. */
     private static final int POSTPONE_LIMIT = 256;
     /** Shortest time between two states if a client wants a receipt. */
     private static final long RECEIPT_INTERVAL_MS = 3;

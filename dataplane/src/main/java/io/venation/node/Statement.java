@@ -52,7 +52,7 @@ public record Statement(Digest network, long epoch, Kind kind, Digest slot, Dige
          */
         CLOSE(false),
         /**
-         * The node, a member of the ledger, begins an epoch after the loss of a majority. The first word of the slot is the height,
+         * The node, a member of the ledger, begins an epoch after the loss of too many members. The first word of the slot is the height,
          * and the value is a hash of the epoch and the state.
          */
         RECOVERY(false),

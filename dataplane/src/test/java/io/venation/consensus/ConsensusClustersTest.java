@@ -745,4 +745,33 @@ final class ConsensusClustersTest {
         awaitOutcomes();
         assertEquals(height, node(0).history().proofs().getLast().state().height());
     }
+
+    /** The liar shows an old recovery while the members begin a real one. */
+    @Test
+    void shouldNotReplaceARecoveryWithAnOldOne() {
+        final List<Digest> next = loseTwoMembers();
+        final List<Message> old = IntStream.range(0, 4) // so that one of them has the higher number
+                .mapToObj(i -> List.of(
+                        nodes.get(0),
+                        nodes.get(1),
+                        i == 0 ? nodes.get(5) : nodes.get(4),
+                        i < 2 ? nodes.get(6) : new Digest(i, 0, 0, 0)))
+                .map(members -> FalseStates.recovery(world, withheldConfirmation(members), nodes.get(1)))
+                .toList();
+        startLostMembers();
+        submit(0, true);
+        awaitOutcomes();
+        world.run(5_000);
+        IntStream.range(2, 6).forEach(i -> world.crash(nodes.get(i))); // so the next epoch cannot sign a state
+        node(0).onMessage(nodes.get(1), FalseStates.recovery(world, withheldConfirmation(next), nodes.get(1)));
+        final Epoch recovered = node(0).history().latest();
+        assertTrue(recovered.number() > 2);
+        assertTrue(
+                old.stream().anyMatch(proof -> FalseStates.proofOf(proof).next().number() > recovered.number()));
+        for (final Message proof : old) {
+            node(0).onMessage(nodes.get(1), proof);
+            world.run(2_000);
+        }
+        assertEquals(recovered, latest());
+    }
 }

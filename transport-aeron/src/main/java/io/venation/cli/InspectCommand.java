@@ -4,6 +4,7 @@ import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.JournalGap;
 import io.venation.journal.SegmentHeader;
+import io.venation.ledger.Epoch;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.security.NodeId;
@@ -44,7 +45,10 @@ import picocli.CommandLine.Spec;
             "",
             "FILE can also be a proof from `venation link prove` or `venation node tell`. The command then prints which nodes"
                     + " had the data. With --json, it prints the data too, in Base64. For a proof from `venation ledger get`,"
-                    + " it prints the value, and which members have signed it. A receipt of a ledger from a Java program needs --members.",
+                    + " it prints the value, and which members have signed it.",
+            "",
+            "FILE can also be a receipt of a ledger that a Java program has stored. It needs --members. Compare the printed id of"
+                    + " the ledger with yours.",
             "",
             "Example:",
             "  venation inspect receipts"
@@ -69,6 +73,15 @@ public final class InspectCommand implements VenationCommand {
             description =
                     "Accept only a proof of a ledger with exactly these members. Then former members cannot forge it.")
     private List<String> members = List.of();
+
+    @Option(
+            names = "--trust",
+            paramLabel = "members|nobody",
+            defaultValue = "members",
+            description =
+                    "For a receipt of a ledger: whom its members trust. With members, more than half of --members must have signed."
+                            + " With nobody, more than a third must (default ${DEFAULT-VALUE}).")
+    private Epoch.Trust trust;
 
     private Console console;
     private long recordCount;
@@ -105,14 +118,15 @@ public final class InspectCommand implements VenationCommand {
             if (!expected.isEmpty()
                     && (present < FIRST_BYTES || !ProofPrinter.isProofOfValue(buffer.get(0), buffer.get(1)))) {
                 throw new CommandFailure(
-                        name() + ": not a proof from `venation ledger get`, so --members cannot check it");
+                        name()
+                                + ": neither a receipt of a ledger nor a proof from `venation ledger get`, so --members cannot check it");
             }
             if (present == FIRST_BYTES && ProofPrinter.isProof(buffer.get(0), buffer.get(1))) {
                 final ByteBuffer proof = ByteBuffer.allocate(ProofPrinter.LENGTH_LIMIT)
                         .put(buffer.get(0))
                         .put(buffer.get(1));
                 final int length = fill(channel, proof, proof.capacity());
-                new ProofPrinter(console, name(), json, expected).print(Arrays.copyOf(proof.array(), length));
+                new ProofPrinter(console, name(), json, expected, trust).print(Arrays.copyOf(proof.array(), length));
                 return;
             }
             long offset = 0;

@@ -48,9 +48,10 @@ final class LedgerRecoverCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "NODE",
             arity = "0..*",
-            description =
-                    "The next members, with the node that runs the command: their addresses, or ids from"
-                            + " `venation node status --json` (default: this node, and two others if they run. With --trust nobody: all running members, and other nodes instead of the lost ones).")
+            description = "The next members, with the node that runs the command: their addresses, or ids from"
+                    + " `venation node status --json` (default: this node, and two others if they run)."
+                    + " If the members do not trust each other, the default is the running members,"
+                    + " and other nodes instead of the lost ones.")
     private List<String> next = List.of();
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")

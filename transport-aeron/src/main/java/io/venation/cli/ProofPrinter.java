@@ -6,6 +6,7 @@ import io.venation.consensus.Evidence;
 import io.venation.host.DeliveryProof;
 import io.venation.ledger.CommandResult;
 import io.venation.ledger.CommitReceipt;
+import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerState;
 import io.venation.ledger.MapProof;
 import io.venation.ledger.NamedProof;
@@ -29,8 +30,9 @@ import java.util.stream.Stream;
  * Checks proofs of nodes, and prints what they prove.
  *
  * @param members that the ledger must have in a proof of a value; empty if any members count.
+ * @param trust   of these members, for a receipt.
  */
-record ProofPrinter(Console console, String name, boolean json, Set<Digest> members) {
+record ProofPrinter(Console console, String name, boolean json, Set<Digest> members, Epoch.Trust trust) {
     /** No other proof is longer. */
     static final int LENGTH_LIMIT = MapProof.LENGTH_LIMIT;
 
@@ -98,13 +100,14 @@ record ProofPrinter(Console console, String name, boolean json, Set<Digest> memb
         }
         try {
             final CommitReceipt receipt = CommitReceipt.parse(proof);
-            if (receipt.isSignedBy(List.copyOf(members))) {
+            if (receipt.isSignedBy(List.copyOf(members), trust)) {
                 return receipt;
             }
         } catch (final IllegalArgumentException e) {
             // reported below
         }
-        throw new CommandFailure(name + ": the receipt is damaged, or too few of these members have signed it");
+        throw new CommandFailure(name + ": the receipt is damaged, or too few of these members have signed it."
+                + (trust == Epoch.Trust.MEMBERS ? " If they do not trust each other, add --trust nobody" : ""));
     }
 
     private void print(final CommitReceipt proven) {

@@ -605,7 +605,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         return call(plan::runningMembers);
     }
 
-    /** Returns the best members after the loss of a majority. */
+    /** Returns the best members after the loss of too many members. */
     List<Digest> survivors(final Function<Digest, String> zones) {
         return call(() -> plan.survivors(zones));
     }

@@ -111,7 +111,7 @@ final class EpochPlan {
                 .toList();
     }
 
-    /** Chooses the members after the loss of a majority. They include this node. */
+    /** Chooses the members after the loss of too many members. They include this node. */
     List<Digest> survivors(final Function<Digest, String> zones) {
         return latest().trust() == Epoch.Trust.MEMBERS
                 ? choice.survivors(self, zones, clock.nanoTime())

@@ -84,7 +84,7 @@ final class LedgerRecovery {
             throws IOException {
         if (epoch.remainingIn(next).size() < epoch.survivorCount()) {
             throw new IOException("the members do not trust each other, so " + epoch.survivorCount()
-                    + " of them must confirm a recovery, and be among the next members. Start more of these: "
+                    + " of them must confirm a recovery, and be among the next members. Start and name enough of these: "
                     + names(epoch.members(), ", "));
         }
         if (isDefault

@@ -60,7 +60,7 @@ final class MemberChoice {
         return lastNs != null && nowNs - lastNs <= SILENCE_NS;
     }
 
-    /** Returns the members after the loss of a majority: a node that has the state, and two others if they run. */
+    /** Returns the members after the loss of too many members: a node that has the state, and two others if they run. */
     List<Digest> survivors(final Digest survivor, final Function<Digest, String> zones, final long nowNs) {
         presentNs.keySet().removeIf(node -> !isPresent(node, nowNs));
         return next(List.of(survivor), zones, nowNs);

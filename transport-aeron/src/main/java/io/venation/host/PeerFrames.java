@@ -43,6 +43,9 @@ final class PeerFrames implements FrameSource {
     /** An answer. The frame is empty if the node does not have it. */
     private record Answer(Digest digest, byte[] frame) {}
 
+    /** A slow request. On a slow line, all are slow, so the fastest node comes first. */
+    private record Slow(long startNs, long durationNs) {}
+
     private final Supplier<List<Digest>> nodes;
     private final BiConsumer<Digest, byte[]> output;
     private final NodeCounters counters;
@@ -52,7 +55,7 @@ final class PeerFrames implements FrameSource {
     private final Map<Digest, Long> silentNs = new HashMap<>();
 
     /** The same for a node that has answered slowly. */
-    private final Map<Digest, Long> slowNs = new HashMap<>();
+    private final Map<Digest, Slow> slow = new HashMap<>();
     /** A node has {@link #SILENCE_NS} for a whole request, and each valid frame adds this time. So a liar cannot delay every answer. */
     private long frameNs = SHORTEST_FRAME_NS;
 
@@ -105,10 +108,11 @@ final class PeerFrames implements FrameSource {
         final int wantedCount = missing.size();
         final long nowNs = System.nanoTime();
         silentNs.values().removeIf(sinceNs -> nowNs - sinceNs > PAUSE_NS);
-        slowNs.values().removeIf(sinceNs -> nowNs - sinceNs > PAUSE_NS);
+        slow.values().removeIf(request -> nowNs - request.startNs > PAUSE_NS);
         final Set<Digest> silent = Set.copyOf(silentNs.keySet());
         final List<Digest> ordered = nodes.get().stream()
-                .sorted(Comparator.<Digest, Boolean>comparing(silent::contains).thenComparing(slowNs::containsKey))
+                .sorted(Comparator.<Digest, Boolean>comparing(silent::contains)
+                        .thenComparingLong(node -> slow.containsKey(node) ? slow.get(node).durationNs : 0))
                 .toList();
         boolean isAnswered = false;
         for (final Digest node : ordered) {
@@ -161,8 +165,9 @@ final class PeerFrames implements FrameSource {
             }
         }
         silentNs.remove(node);
-        if (System.nanoTime() - startNs > SLOW_NS) {
-            slowNs.put(node, System.nanoTime());
+        final long durationNs = System.nanoTime() - startNs;
+        if (durationNs > SLOW_NS) {
+            slow.put(node, new Slow(startNs, durationNs));
         }
         return true;
     }

@@ -159,7 +159,9 @@ final class RemoteLedger implements Ledger, AutoCloseable {
     private synchronized void learn(final StateProof proof) throws IOException {
         EpochHistory later = history;
         for (final EpochProof change : proof.changes()) {
-            if (!(change instanceof final Recovery recovery && recovery.isOutdatedBy(verified))) {
+            if (!(change instanceof final Recovery recovery
+                    && recovery.isOutdatedBy(verified)
+                    && !later.isOfFormerMembers(verified))) {
                 later = later.with(change);
             }
         }

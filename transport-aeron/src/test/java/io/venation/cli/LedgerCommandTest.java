@@ -431,14 +431,17 @@ final class LedgerCommandTest {
         final byte[] receipt = outcome.get().receipt().toBytes();
         final List<String> ids = all.stream().map(node -> node.id().toString()).toList();
         final String members = String.join(",", ids.subList(0, 4));
-        final String text = output(CommandRun.withInput(receipt, "inspect", "-", "--members", members));
+        final String text =
+                output(CommandRun.withInput(receipt, "inspect", "-", "--members", members, "--trust", "nobody"));
         assertTrue(
                 text.contains("command " + HexFormat.of().formatHex(command) + ", result 00\nsigned by member "), text);
+        assertFails("add --trust nobody", CommandRun.withInput(receipt, "inspect", "-", "--members", members));
         assertFails("Add --members", CommandRun.withInput(receipt, "inspect", "-"));
         assertFails(
                 "too few of these members",
                 CommandRun.withInput(receipt, "inspect", "-", "--members", String.join(",", ids.subList(3, 6))));
         receipt[receipt.length - 1] ^= 1; // of the result
-        assertFails("is damaged", CommandRun.withInput(receipt, "inspect", "-", "--members", members));
+        assertFails(
+                "is damaged", CommandRun.withInput(receipt, "inspect", "-", "--members", members, "--trust", "nobody"));
     }
 }
