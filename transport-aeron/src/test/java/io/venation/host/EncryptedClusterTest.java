@@ -359,7 +359,7 @@ final class EncryptedClusterTest {
         submit(100);
         awaitAllCommands();
         streams.addAll(streams());
-        assertTrue(captured.size() > 1_000, () -> captured.size() + " datagrams");
+        await(() -> captured.size() > 1_000); // a fast run has fewer, until the members send their heartbeats
         assertEquals(
                 List.of(),
                 captured.stream()
