@@ -322,6 +322,8 @@ final class LatticeProtocol {
             own.unreported.clear();
             own.unreported.addAll(own.votes.values());
             planReport(own);
+        } else if (from.equals(own.message.origin()) && own.votes.containsKey(host.self())) { // the report was lost
+            host.send(from, new Delivered(own.message.id(), List.of(own.votes.get(host.self()))));
         }
         serve(own, part);
     }

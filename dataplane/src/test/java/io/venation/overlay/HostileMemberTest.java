@@ -44,6 +44,7 @@ final class HostileMemberTest {
     /** Runs if a node receives a broadcast. */
     private Runnable onDelivery = () -> {};
 
+    private boolean losesReports;
     private int verifiedCount;
 
     private Digest hostile;
@@ -66,7 +67,9 @@ final class HostileMemberTest {
                                 public void send(final Digest to, final Message message) {
                                     sent.computeIfAbsent(to, node -> new ArrayList<>())
                                             .add(message);
-                                    super.send(to, message);
+                                    if (!losesReports || !(message instanceof Delivered)) {
+                                        super.send(to, message);
+                                    }
                                 }
 
                                 @Override
@@ -168,6 +171,22 @@ final class HostileMemberTest {
         overlay(victim).onMessage(body.message().chain().getLast().node(), body);
         world.run(1_000);
         assertEquals(COUNT, deliveries.size());
+    }
+
+    /** A report is lost if two nodes connect to each other at the same time. */
+    @Test
+    void shouldProveDeliveriesDespiteLostReports() {
+        final List<Integer> proven = new ArrayList<>();
+        losesReports = true;
+        overlay(honest)
+                .broadcast(
+                        PAYLOAD,
+                        5_000,
+                        certificate -> proven.add(certificate.signatures().size()));
+        world.run(1_000);
+        losesReports = false;
+        world.run(4_000);
+        assertEquals(List.of(COUNT), proven);
     }
 
     @Test

@@ -146,12 +146,12 @@ final class PlantedBugsTest {
                 };
             }
         }),
-        ACCEPTS_FORGED_MEMBERS(641, trusting(Statement.Kind.MEMBER)),
-        ACCEPTS_FORGED_DELIVERIES(32, trusting(Statement.Kind.DELIVERY)),
+        ACCEPTS_FORGED_MEMBERS(1149, trusting(Statement.Kind.MEMBER)),
+        ACCEPTS_FORGED_DELIVERIES(2, trusting(Statement.Kind.DELIVERY)),
         ACCEPTS_ANY_NUMBER_OF_MESSAGES(
-                33, UnaryOperator.identity(), limits -> new OverlayParts(limits.withoutOrigins())),
+                2, UnaryOperator.identity(), limits -> new OverlayParts(limits.withoutOrigins())),
         NEVER_FORGETS_INVENTED_NODES(
-                32,
+                2,
                 UnaryOperator.identity(),
                 limits -> new OverlayParts(new Limits(
                         limits.memberCount(),
