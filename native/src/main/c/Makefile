@@ -41,12 +41,12 @@ isa_of = $(lastword $(subst _, ,$(1)))
     run_fuzz check_emulated run_baseline fuzz run_fuzzer speed
 library: $(LIBRARY)
 
-$(LIBRARY): $(KERNEL_OBJECTS) $(OBJECTS)/jni.o $(OBJECTS)/libcrypto.o
+$(LIBRARY): $(KERNEL_OBJECTS) $(OBJECTS)/jni.o $(OBJECTS)/system_cipher.o
 	mkdir -p $(@D)
 	$(CC) -shared -Wl,-z,now -Wl,--no-undefined -o $@ $^
 
 $(OBJECTS)/fuzz: FLAGS_fuzz ?= -DREPLAY
-$(OBJECTS)/jni.o $(OBJECTS)/libcrypto.o: CFLAGS += -I$(JAVA_HOME)/include -I$(JAVA_HOME)/include/linux
+$(OBJECTS)/jni.o $(OBJECTS)/system_cipher.o: CFLAGS += -I$(JAVA_HOME)/include -I$(JAVA_HOME)/include/linux
 
 $(OBJECTS)/%.o: %.c $(wildcard *.h) Makefile
 	mkdir -p $(@D)

@@ -154,7 +154,7 @@ final class BoundariesTest {
         final Predicate<ClassModel> declaresNative = model ->
                 model.methods().stream().anyMatch(method -> method.flags().has(AccessFlag.NATIVE));
         assertEquals(new TreeSet<>(), namesOf(Kernels.class, declaresNative));
-        assertEquals(Set.of("LibCrypto", "NativeHash"), namesOf(NativeHash.class, declaresNative));
+        assertEquals(Set.of("SystemCipher", "NativeHash"), namesOf(NativeHash.class, declaresNative));
     }
 
     /** A second logging binding would collide with that of an application. */

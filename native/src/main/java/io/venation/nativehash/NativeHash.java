@@ -1,7 +1,7 @@
 package io.venation.nativehash;
 
 /**
- * Declares the JNI functions of the C kernels. Only this class and {@link LibCrypto} declare {@code native} methods.
+ * Declares the JNI functions of the C kernels. Only this class and {@link SystemCipher} declare {@code native} methods.
  *
  * <p>Call {@link NativeLibrary#ensureAvailable()} before the first call. Any thread may call these methods. They
  * allocate nothing and keep no pointer to the arguments.

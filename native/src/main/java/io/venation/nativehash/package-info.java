@@ -5,7 +5,7 @@
  * <li>{@link io.venation.nativehash.NativeHash} declares the kernels. Its methods take memory addresses and return
  *     codes.
  * <li>{@link io.venation.nativehash.NativeLibrary} loads the shared library that contains them.
- * <li>{@link io.venation.nativehash.LibCrypto} calls AES-GCM of the system's OpenSSL.
+ * <li>{@link io.venation.nativehash.SystemCipher} calls AES-GCM of the system's OpenSSL or libgcrypt.
  * <li>{@link io.venation.nativehash.ProcessDirectory} is a temporary directory that is deleted even if its process was
  *     killed. The library is extracted to one; the media driver and the benchmarks use others.
  * </ul>

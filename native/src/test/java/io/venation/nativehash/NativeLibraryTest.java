@@ -201,7 +201,7 @@ final class NativeLibraryTest {
             }
         }
         declaring.sort(null);
-        assertEquals(List.of(LibCrypto.class.getName(), NativeHash.class.getName()), declaring);
+        assertEquals(List.of(NativeHash.class.getName(), SystemCipher.class.getName()), declaring);
     }
 
     /** Runs {@link LoadProbe} in a new JVM and returns the line that it prints. */

@@ -1,6 +1,6 @@
 package io.venation.security;
 
-import io.venation.nativehash.LibCrypto;
+import io.venation.nativehash.SystemCipher;
 import java.nio.ByteBuffer;
 
 /**
@@ -8,18 +8,36 @@ import java.nio.ByteBuffer;
  * buffer. Its plain contents are in another buffer. Both buffers are direct. Their positions and limits do not change, and all
  * bytes must be before the limits. One thread.
  */
-sealed interface AesGcm permits JdkAesGcm, OpenSslAesGcm {
-    /** If this system property is {@code true}, the JDK's provider encrypts even if the system has OpenSSL. */
-    String JDK_PROPERTY = "venation.cipher.jdk";
+sealed interface AesGcm permits JdkAesGcm, SystemAesGcm {
+    /** This system property selects {@code jdk}, {@code openssl} or {@code libgcrypt} instead of the fastest library. */
+    String PROPERTY = "venation.cipher";
 
-    /** Returns whether {@link #of} uses OpenSSL. */
-    static boolean usesOpenSsl() {
-        return !Boolean.getBoolean(JDK_PROPERTY) && LibCrypto.isAvailable();
+    /**
+     * Returns the library that {@link #of} uses, or null for the JDK's provider.
+     *
+     * @throws IllegalArgumentException if the {@link #PROPERTY} names a library that this system lacks.
+     */
+    static SystemCipher library() {
+        final String name = System.getProperty(PROPERTY);
+        if (name == null) {
+            return SystemCipher.fastest();
+        }
+        if (name.equals("jdk")) {
+            return null;
+        }
+        for (final SystemCipher library : SystemCipher.values()) {
+            if (library.name().equalsIgnoreCase(name) && library.isAvailable()) {
+                return library;
+            }
+        }
+        throw new IllegalArgumentException(
+                "-D" + PROPERTY + "=" + name + ": must be jdk, or openssl or libgcrypt if that library is installed");
     }
 
-    /** Returns the faster implementation that this system has, for a key of 32 bytes. Both write the same bytes. */
+    /** Returns an implementation for a key of 32 bytes. All write the same bytes. */
     static AesGcm of(final byte[] key) {
-        return usesOpenSsl() ? new OpenSslAesGcm(key) : new JdkAesGcm(key);
+        final SystemCipher library = library();
+        return library == null ? new JdkAesGcm(key) : new SystemAesGcm(library, key);
     }
 
     /** Encrypts the remaining bytes of the contents into a datagram that has its nonce, and writes the tag. */

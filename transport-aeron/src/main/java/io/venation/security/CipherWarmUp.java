@@ -4,8 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Opens OpenSSL while a process connects. Without OpenSSL, it makes the JVM compile AES-GCM, because only optimized code uses the
- * processor's instructions for AES. Before that compilation, a datagram takes about a millisecond, and a line carries 10 Mbit/s.
+ * Opens the system's libraries for AES-GCM while a process connects. Without them, it makes the JVM compile AES-GCM, because only optimized
+ * code uses the processor's instructions for AES. Before that compilation, a datagram takes about a millisecond, and a line
+ * carries 10 Mbit/s.
  */
 public final class CipherWarmUp {
     private static final int COUNT = 4_000;
@@ -26,7 +27,7 @@ public final class CipherWarmUp {
     }
 
     private static void run() {
-        if (AesGcm.usesOpenSsl()) { // opens the library, while the caller starts its media driver
+        if (AesGcm.library() != null) { // opens the libraries, while the caller starts its media driver
             return;
         }
         final byte[] key = new byte[DatagramLayout.KEY_LENGTH]; // protects nothing

@@ -8,7 +8,7 @@
  *   {@link io.venation.security.ConnectionKeys}    the keys that both ends derive from it, for datagrams
  * </pre>
  *
- * <p>The JDK provides TLS 1.3 and HKDF. The system's OpenSSL encrypts datagrams if it is installed; otherwise the JDK does.
+ * <p>The JDK provides TLS 1.3 and HKDF. The system's OpenSSL or libgcrypt encrypts datagrams. Without them, the JDK does.
  * There is no certificate authority: the certificates only carry the keys, and the list decides.
  */
 package io.venation.security;

@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.venation.nativehash.LibCrypto;
 import io.venation.nativehash.NativeLibrary;
+import io.venation.nativehash.SystemCipher;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.bouncycastle.crypto.InvalidCipherTextException;
@@ -22,11 +24,14 @@ import org.bouncycastle.crypto.modes.GCMBlockCipher;
 import org.bouncycastle.crypto.modes.GCMModeCipher;
 import org.bouncycastle.crypto.params.AEADParameters;
 import org.bouncycastle.crypto.params.KeyParameter;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.NullSource;
 
-/** Compares both implementations with BouncyCastle. */
+/** Compares all implementations with BouncyCastle. */
 final class AesGcmTest {
     private static final long SEED = 14;
     private static final int GUARD_LENGTH = 32;
@@ -40,9 +45,10 @@ final class AesGcmTest {
         return bytes;
     }
 
-    private AesGcm cipher(final boolean isOpenSsl) {
-        assumeTrue(!isOpenSsl || LibCrypto.isAvailable(), "skipped: this system has no OpenSSL");
-        return isOpenSsl ? new OpenSslAesGcm(key) : new JdkAesGcm(key);
+    /** The library is null for the JDK's provider. */
+    private AesGcm cipher(final SystemCipher library) {
+        assumeTrue(library == null || library.isAvailable(), "skipped: this system lacks " + library);
+        return library == null ? new JdkAesGcm(key) : new SystemAesGcm(library, key);
     }
 
     private static ByteBuffer direct(final byte[] bytes) {
@@ -65,10 +71,11 @@ final class AesGcmTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void shouldMatchBouncyCastle(final boolean isOpenSsl) throws Exception {
-        final AesGcm sender = cipher(isOpenSsl);
-        final AesGcm receiver = cipher(isOpenSsl);
+    @NullSource
+    @EnumSource
+    void shouldMatchBouncyCastle(final SystemCipher library) throws Exception {
+        final AesGcm sender = cipher(library);
+        final AesGcm receiver = cipher(library);
         for (final int length : IntStream.concat(IntStream.range(0, 600), IntStream.of(1_408, 1_440, 12_480, 65_472))
                 .toArray()) {
             final String context = "seed=" + SEED + " length=" + length;
@@ -92,9 +99,10 @@ final class AesGcmTest {
         }
     }
 
-    @Test
-    void shouldKeepTheNativeCodeInsideTheBuffer() {
-        final AesGcm cipher = cipher(true);
+    @ParameterizedTest
+    @EnumSource
+    void shouldKeepTheNativeCodeInsideTheBuffer(final SystemCipher library) {
+        final AesGcm cipher = cipher(library);
         final ByteBuffer datagram = ByteBuffer.allocateDirect(100);
         final int tooLong = 100 - DatagramLayout.OVERHEAD + 1;
         final ByteBuffer contents = ByteBuffer.allocateDirect(tooLong);
@@ -110,21 +118,38 @@ final class AesGcmTest {
         assertThrows(IllegalStateException.class, () -> cipher.decrypt(datagram, 1, contents));
     }
 
-    @Test
-    void shouldUseOpenSslIfDebianHasIt() {
+    @ParameterizedTest
+    @CsvSource({"OPENSSL,libssl3", "LIBGCRYPT,libgcrypt20"})
+    void shouldUseALibraryIfDebianHasIt(final SystemCipher library, final String name) throws IOException {
+        final Path release = Path.of("/etc/debian_version");
         assumeTrue(
-                NativeLibrary.isAvailable() && Files.exists(Path.of("/usr/share/doc/libssl3")),
-                "skipped: no native kernels, or no package libssl3");
-        assertEquals(OpenSslAesGcm.class, AesGcm.of(key).getClass());
+                NativeLibrary.isAvailable()
+                        && Files.exists(Path.of("/usr/share/doc", name))
+                        && Files.readString(release).matches("(?s)1[2-9][.].*"),
+                "skipped: no native kernels, or no package " + name + " of Debian 12 or newer");
+        assertTrue(library.isAvailable());
+        assertInstanceOf(SystemAesGcm.class, AesGcm.of(key));
+        System.setProperty(AesGcm.PROPERTY, library.name().toLowerCase(Locale.ROOT));
+        assertEquals(library, AesGcm.library());
     }
 
     @Test
     void shouldUseTheJdkOnRequest() {
-        System.setProperty(AesGcm.JDK_PROPERTY, "true");
-        try {
-            assertInstanceOf(JdkAesGcm.class, AesGcm.of(key));
-        } finally {
-            System.clearProperty(AesGcm.JDK_PROPERTY);
-        }
+        System.setProperty(AesGcm.PROPERTY, "jdk");
+        assertInstanceOf(JdkAesGcm.class, AesGcm.of(key));
+    }
+
+    @Test
+    void shouldRefuseAnUnknownLibrary() {
+        System.setProperty(AesGcm.PROPERTY, "nettle");
+        assertEquals(
+                "-Dvenation.cipher=nettle: must be jdk, or openssl or libgcrypt if that library is installed",
+                assertThrows(IllegalArgumentException.class, () -> AesGcm.of(key))
+                        .getMessage());
+    }
+
+    @AfterEach
+    void clearProperty() {
+        System.clearProperty(AesGcm.PROPERTY);
     }
 }

@@ -124,19 +124,19 @@ final class DatagramCipherTest {
         }
     }
 
-    /** The client has no OpenSSL. */
+    /** The client uses the JDK's provider. */
     @Test
     void shouldCarryDatagramsBetweenBothImplementations() {
         final ConnectionKeys atClient = new SharedSecret(new byte[] {4}, "server");
         final ConnectionKeys atServer = new SharedSecret(new byte[] {4}, "client");
         final KeyNumbers serverNumbers = serverKeys.accept(client, atServer);
         final KeyNumbers clientNumbers;
-        System.setProperty(AesGcm.JDK_PROPERTY, "true");
+        System.setProperty(AesGcm.PROPERTY, "jdk");
         try {
             clientNumbers = clientKeys.accept(server, atClient);
             clientKeys.sendUnder(server, atClient, serverNumbers);
         } finally {
-            System.clearProperty(AesGcm.JDK_PROPERTY);
+            System.clearProperty(AesGcm.PROPERTY);
         }
         serverKeys.sendUnder(client, atServer, clientNumbers);
         shouldCarryDatagramsOfAllLengthsBetweenAllEndpoints();
@@ -345,7 +345,7 @@ final class DatagramCipherTest {
         assertTrue(first.equals(SOURCE));
     }
 
-    /** Only the JDK's AES-GCM allocates. Without OpenSSL, the test compares with the JDK alone. */
+    /** Only the JDK's AES-GCM allocates. Without another library, the test compares with the JDK alone. */
     @Test
     void shouldAllocateNothingItself() throws Exception {
         final ByteBuffer plain = ByteBuffer.allocateDirect(1_440);
@@ -363,7 +363,7 @@ final class DatagramCipherTest {
             sent[0] = clientSender.encrypt(plain, server);
             assertNotNull(receiver.receive(buffer));
         });
-        if (AesGcm.usesOpenSsl()) {
+        if (AesGcm.library() != null) {
             assertEquals(0, ownBytes);
             return;
         }

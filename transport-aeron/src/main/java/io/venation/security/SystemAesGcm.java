@@ -1,6 +1,6 @@
 package io.venation.security;
 
-import io.venation.nativehash.LibCrypto;
+import io.venation.nativehash.SystemCipher;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -10,33 +10,35 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.agrona.BufferUtil;
 
-/** Encrypts with the system's OpenSSL. Allocates nothing after its constructor. */
-final class OpenSslAesGcm implements AesGcm {
+/** Encrypts with a library of the system. Allocates nothing after its constructor. */
+final class SystemAesGcm implements AesGcm {
     private static final Cleaner CLEANER = Cleaner.create();
 
+    private final SystemCipher library;
     private final Cleaner.Cleanable cleanable;
     /** 0 after {@link #free}. */
     private long key;
 
-    OpenSslAesGcm(final byte[] bytes) {
+    SystemAesGcm(final SystemCipher library, final byte[] bytes) {
+        this.library = library;
         final long created;
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment copy = arena.allocate(DatagramLayout.KEY_LENGTH);
             MemorySegment.copy(bytes, 0, copy, ValueLayout.JAVA_BYTE, 0, DatagramLayout.KEY_LENGTH);
-            created = LibCrypto.newKey(copy.address());
+            created = library.newKey(copy.address());
             copy.fill((byte) 0);
         }
         if (created == 0) {
-            throw new IllegalStateException("OpenSSL cannot create a key");
+            throw new IllegalStateException(library + " cannot create a key");
         }
         key = created;
-        cleanable = CLEANER.register(this, () -> LibCrypto.freeKey(created));
+        cleanable = CLEANER.register(this, () -> library.freeKey(created));
     }
 
     @Override
     public void encrypt(final ByteBuffer contents, final ByteBuffer datagram) {
         final int length = contents.remaining();
-        final boolean isEncrypted = LibCrypto.encrypt(
+        final boolean isEncrypted = library.encrypt(
                 key, BufferUtil.address(contents) + contents.position(), length, address(datagram, length));
         Reference.reachabilityFence(this);
         Reference.reachabilityFence(contents);
@@ -49,8 +51,7 @@ final class OpenSslAesGcm implements AesGcm {
     @Override
     public boolean decrypt(final ByteBuffer datagram, final int length, final ByteBuffer contents) {
         Objects.checkFromIndexSize(0, length, contents.limit());
-        final boolean isGenuine =
-                LibCrypto.decrypt(key, address(datagram, length), length, BufferUtil.address(contents));
+        final boolean isGenuine = library.decrypt(key, address(datagram, length), length, BufferUtil.address(contents));
         Reference.reachabilityFence(this);
         Reference.reachabilityFence(contents);
         Reference.reachabilityFence(datagram);
