@@ -60,10 +60,12 @@ public final class ChannelKeys {
      * @param channel  encrypted or not.
      * @param streamId of the subscription.
      * @return the subscription.
+     * @throws IllegalArgumentException if the channel is encrypted for a publication only.
      * @throws IllegalStateException if the channel is encrypted, but another subscription has opened the socket without
      *     encryption, or the driver cannot encrypt.
      */
     public static Subscription addSubscription(final Aeron aeron, final String channel, final int streamId) {
+        requireDirection(channel, KEYS_PARAMETER, PEER_PARAMETER, "receive");
         final Subscription subscription = aeron.addSubscription(channel, streamId);
         if (isLost(aeron, channel, KEYS_PARAMETER, subscription.channelStatusId())) {
             subscription.close();
@@ -79,15 +81,27 @@ public final class ChannelKeys {
      * @param channel  encrypted or not.
      * @param streamId of the publication.
      * @return the publication.
+     * @throws IllegalArgumentException if the channel is encrypted for a subscription only.
      * @throws IllegalStateException if the channel is encrypted, but the driver cannot encrypt.
      */
     public static ExclusivePublication addPublication(final Aeron aeron, final String channel, final int streamId) {
+        requireDirection(channel, PEER_PARAMETER, KEYS_PARAMETER, "sendTo");
         final ExclusivePublication publication = aeron.addExclusivePublication(channel, streamId);
         if (isLost(aeron, channel, PEER_PARAMETER, publication.channelStatusId())) {
             publication.close();
             throw new IllegalStateException(channel + NOT_ENCRYPTED);
         }
         return publication;
+    }
+
+    /** The parameter of the other direction would pass {@link #requireProtected}, but encrypt nothing. */
+    private static void requireDirection(
+            final String channel, final String own, final String other, final String method) {
+        final ChannelUri uri = ChannelUri.parse(channel);
+        if (uri.containsKey(other) && !uri.containsKey(own)) {
+            throw new IllegalArgumentException(
+                    channel + ": is encrypted for the other direction only. Use ChannelKeys." + method);
+        }
     }
 
     private static boolean isLost(final Aeron aeron, final String channel, final String parameter, final int statusId) {

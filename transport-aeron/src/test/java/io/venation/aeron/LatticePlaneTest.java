@@ -566,4 +566,19 @@ final class LatticePlaneTest {
             closer.join();
         }
     }
+
+    @Test
+    void shouldRefuseAChannelThatIsEncryptedForTheOtherDirection() throws Exception {
+        try (LatticePlane plane = LatticePlane.launch()) {
+            final String channel = "aeron:udp?endpoint=127.0.0.1:" + FreePort.find();
+            final String sent = ChannelKeys.sendTo(channel, plane.keys().add(true));
+            assertTrue(assertThrows(IllegalArgumentException.class, () -> plane.addSubscription(sent, 1))
+                    .getMessage()
+                    .endsWith("Use ChannelKeys.receive"));
+            assertTrue(assertThrows(
+                            IllegalArgumentException.class, () -> plane.addPublication(ChannelKeys.receive(channel), 1))
+                    .getMessage()
+                    .endsWith("Use ChannelKeys.sendTo"));
+        }
+    }
 }
