@@ -104,7 +104,10 @@ final class NetworkOption {
      * @return null if the connections are open.
      */
     KeyDirectory keys(final HostPort address, final String danger) throws IOException {
-        final boolean isLoopback = address.address().isLoopbackAddress();
+        // The name service can give a loopback address now, and that of a stranger for the next connection.
+        final boolean isLoopback = address.address().isLoopbackAddress()
+                && (address.host().equalsIgnoreCase("localhost")
+                        || ADDRESS.matcher(address.host()).matches());
         if (isOpen && (directory != null || address.node() != null)) {
             throw new ParameterException(
                     spec.commandLine(),

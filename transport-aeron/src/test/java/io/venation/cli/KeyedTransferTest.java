@@ -253,4 +253,20 @@ final class KeyedTransferTest {
             source.interrupt();
         }
     }
+
+    /** The name service could give the address of a stranger for the next connection. */
+    @Test
+    void shouldUseKeysIfANameResolvesToLoopback() throws Exception {
+        final Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost site.example\n");
+        final Map<String, String> environment = Map.of(
+                "XDG_CONFIG_HOME",
+                folder.resolve("unknown").toString(),
+                "JAVA_TOOL_OPTIONS",
+                "-Djdk.net.hosts.file=" + hosts);
+        try (Forked send =
+                Forked.start(List.of(), environment, "send", file.toString(), "--to", "site.example:" + PORT)) {
+            final CommandRun sent = send.outcome();
+            assertTrue(sent.err().contains("which is not trusted here"), sent::toString);
+        }
+    }
 }

@@ -331,6 +331,7 @@ final class StoreServeProcessTest {
                         "snapshot",
                         "sync",
                         "source.example:" + port,
+                        "--open",
                         folder.resolve("target").toString(),
                         "--follow",
                         "--json")) {
