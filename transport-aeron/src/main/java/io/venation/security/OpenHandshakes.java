@@ -5,19 +5,24 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.collections.Long2LongCounterMap;
 
 /**
  * Limits the connections whose other end has not proved that it is a trusted node. At the limit, the address with the most
- * connections loses one: the oldest that has sent nothing, or else its oldest. So a stranger at another address cannot lock
- * out a trusted node, and many clients behind one address can connect at the same time. Thread-safe.
+ * connections loses one: the oldest that has sent nothing, or else its oldest. So many clients behind one address can connect at the
+ * same time. If addresses have equally many, those of earlier trusted nodes lose theirs last. Thread-safe.
  */
 final class OpenHandshakes {
     static final int LIMIT = 64;
     static final long LIFE_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Number of addresses of trusted nodes that the listener remembers. */
+    private static final int KNOWN_LIMIT = 1_024;
 
     /** An open handshake. */
     static final class Handshake {
@@ -43,6 +48,9 @@ final class OpenHandshakes {
 
     private final Long2LongCounterMap counts = new Long2LongCounterMap(0);
 
+    /** Addresses from which trusted nodes have connected, the latest last. */
+    private final SequencedSet<Long> known = new LinkedHashSet<>();
+
     /**
      * Returns an IPv4 address, or the first half of an IPv6 address. That half identifies a network, and one machine has all
      * addresses in it.
@@ -58,6 +66,7 @@ final class OpenHandshakes {
         if (open.size() == LIMIT) {
             close(open.stream()
                     .max(Comparator.<Handshake>comparingLong(handshake -> counts.get(handshake.source))
+                            .thenComparing(handshake -> !known.contains(handshake.source))
                             .thenComparing(handshake -> !handshake.isActive))
                     .orElseThrow());
         }
@@ -73,6 +82,15 @@ final class OpenHandshakes {
     synchronized void remove(final Handshake handshake) {
         if (open.remove(handshake)) {
             counts.decrementAndGet(handshake.source);
+        }
+    }
+
+    /** Ends a handshake whose other end has proved that it is a trusted node. */
+    synchronized void complete(final Handshake handshake) {
+        remove(handshake);
+        known.addLast(handshake.source);
+        if (known.size() > KNOWN_LIMIT) {
+            known.removeFirst();
         }
     }
 

@@ -196,8 +196,15 @@ public final class SecureListener implements AutoCloseable {
                 greeting.clientId());
         try {
             recordNewKey(connection);
-            if (keys.trusted().find(connection.node().id()) != null) {
-                handshakes.remove(handshake); // a stranger keeps its short deadline
+            // A client can delay its handshake, so the list may have changed since the check of its key.
+            final TrustedNodes trusted = keys.trusted();
+            final TrustedNode node = trusted.find(connection.node().id());
+            if (node != null && node.name().equals(connection.peer())) {
+                handshakes.complete(handshake); // a stranger keeps its short deadline
+            } else if (node != null
+                    || clientLimits == null
+                    || trusted.isRefused(connection.node().id())) {
+                return; // the next attempt of the client learns the reason
             }
             greet(id, connection, greeting);
             final String reason = connection.input().readEnd(client(id));

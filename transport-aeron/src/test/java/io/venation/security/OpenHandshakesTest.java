@@ -89,4 +89,15 @@ class OpenHandshakesTest {
         assertEquals(0, openCount(clients));
         assertEquals(0, handshakes.count());
     }
+
+    @Test
+    void shouldKeepTheConnectionOfAKnownAddressAmongStrangersOfManyAddresses() throws Exception {
+        handshakes.complete(handshakes.add(socket("192.0.2.1"), 0));
+        final List<Socket> trusted = add(1, "192.0.2.1", false);
+        for (int i = 0; i < 1_000; i++) {
+            add(1, "2001:db8:1:" + Integer.toHexString(i) + "::1", true);
+        }
+        assertEquals(1, openCount(trusted));
+        assertEquals(OpenHandshakes.LIMIT, handshakes.count());
+    }
 }

@@ -169,12 +169,8 @@ class SecureConnectionTest {
     /** A client that follows WIRE.md, and offers its last TLS session again after the listener has removed its key. */
     @Test
     void shouldDeriveTheDocumentedKeysAndResumeNoSession() throws Exception {
-        final SSLContext context = SSLContext.getInstance("TLSv1.3");
-        context.init(
-                new KeyManager[] {new OwnCertificate(keysA.key())},
-                new TrustManager[] {new PeerCheck(keysA.trusted(), null, false)},
-                null);
-        try (SSLSocket socket = greet(context)) {
+        final SSLContext context = clientContext();
+        try (SSLSocket socket = greet(socket(context))) {
             assertEquals(0x18, socket.getInputStream().read(), "length of the listener's key numbers");
             final byte[] ids = ByteBuffer.allocate(65)
                     .put((byte) 1)
@@ -192,18 +188,31 @@ class SecureConnectionTest {
         keysB.changeTrusted(nodes -> nodes.without("site-a"));
         skipFiveSeconds();
         assertThrows(IOException.class, () -> {
-            try (SSLSocket socket = greet(context)) {
+            try (SSLSocket socket = greet(socket(context))) {
                 new DataInputStream(socket.getInputStream()).readByte();
             }
         });
         assertTrue(accepted.isEmpty());
     }
 
-    private SSLSocket greet(final SSLContext context) throws IOException {
+    private SSLContext clientContext() throws Exception {
+        final SSLContext context = SSLContext.getInstance("TLSv1.3");
+        context.init(
+                new KeyManager[] {new OwnCertificate(keysA.key())},
+                new TrustManager[] {new PeerCheck(keysA.trusted(), null, false)},
+                null);
+        return context;
+    }
+
+    private SSLSocket socket(final SSLContext context) throws IOException {
         final SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(HOST, listener.port());
         final SSLParameters parameters = socket.getSSLParameters();
         parameters.setApplicationProtocols(new String[] {"venation/1"});
         socket.setSSLParameters(parameters);
+        return socket;
+    }
+
+    private static SSLSocket greet(final SSLSocket socket) throws IOException {
         socket.getOutputStream()
                 .write(HexFormat.of().parseHex("1800" + "1000010014000100" + "0700000000000000" + "0100000002000000"));
         return socket;
@@ -715,5 +724,17 @@ class SecureConnectionTest {
         keysA.rotate();
         connect("site-b").awaitReady();
         awaitTrue(() -> listener.handshakeCount() == 0);
+    }
+
+    /** Each connection has some seconds before a removal ends it. So a removed node must not get another one. */
+    @Test
+    void shouldRefuseANodeThatIsRemovedDuringItsHandshake() throws Exception {
+        try (SSLSocket socket = socket(clientContext())) {
+            socket.startHandshake();
+            keysB.changeTrusted(nodes -> nodes.without("site-a"));
+            assertThrows(
+                    IOException.class, () -> new DataInputStream(greet(socket).getInputStream()).readByte());
+        }
+        assertTrue(accepted.isEmpty());
     }
 }
