@@ -145,6 +145,7 @@ public final class SecureClient implements AutoCloseable {
         // The JVM polls the sockets of virtual threads in a native method, and then takes 0.3 s longer to exit.
         Thread.ofPlatform().daemon().name("tls-client").start(client::run);
         Thread.ofPlatform().daemon().name("tls-timer").start(client::watch);
+SecureConnection.prepare();
         return client;
     }
 

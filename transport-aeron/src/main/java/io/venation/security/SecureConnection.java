@@ -1,5 +1,7 @@
 package io.venation.security;
 
+import javax.net.ssl.SSLEngine;
+import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.codec.security.EndEncoder;
@@ -47,6 +49,8 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
 
     private static final long END_MS = 1_000;
 
+ private static final AtomicBoolean IS_PREPARED = new AtomicBoolean();
+
     private final Socket socket;
     private final SSLSocket tls;
     private final NodeKey ownKey;
@@ -92,14 +96,7 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
                     (isClient
                             ? context.getSocketFactory().createSocket(socket, null, socket.getPort(), false)
                             : context.getSocketFactory().createSocket(socket, consumed, false));
-            final SSLParameters parameters =
-                    new SSLParameters(new String[] {"TLS_AES_256_GCM_SHA384"}, new String[] {"TLSv1.3"});
-            parameters.setApplicationProtocols(new String[] {PROTOCOL});
-            // The defaults make the client compute a second key that this protocol never uses.
-            parameters.setNamedGroups(new String[] {"x25519"});
-            parameters.setSignatureSchemes(new String[] {"ed25519"});
-            parameters.setNeedClientAuth(true);
-            tls.setSSLParameters(parameters);
+tls.setSSLParameters(parameters());
             tls.setUseClientMode(isClient);
             tls.startHandshake();
             if (peer.node() == null) {
@@ -117,6 +114,41 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
         input = new ConnectionInput(tls.getInputStream(), clock);
         sentNs = input.heardNs();
         trustedNs = sentNs;
+    }
+
+    private static SSLParameters parameters() {
+        final SSLParameters parameters =
+                new SSLParameters(new String[] {"TLS_AES_256_GCM_SHA384"}, new String[] {"TLSv1.3"});
+        parameters.setApplicationProtocols(new String[] {PROTOCOL});
+        // The defaults make the client compute a second key that this protocol never uses.
+        parameters.setNamedGroups(new String[] {"x25519"});
+        parameters.setSignatureSchemes(new String[] {"ed25519"});
+        parameters.setNeedClientAuth(true);
+        return parameters;
+    }
+
+    /**
+     * Starts a thread in which the JDK and BouncyCastle compute the tables for the first handshake of a process. That takes about as
+     * long as a round trip between two sites, and a client has to wait for two of them. Later calls do nothing.
+     */
+    static void prepare() {
+        if (!IS_PREPARED.getAndSet(true)) {
+            Thread.ofPlatform().daemon().name("tls-prepare").start(SecureConnection::computeTables);
+        }
+    }
+
+    private static void computeTables() {
+        try {
+            final SSLContext context = SSLContext.getInstance("TLSv1.3");
+            context.init(new KeyManager[0], new TrustManager[0], null);
+            final SSLEngine engine = context.createSSLEngine();
+            engine.setUseClientMode(true);
+            engine.setSSLParameters(parameters());
+            engine.wrap(ByteBuffer.allocate(0), ByteBuffer.allocate(engine.getSession().getPacketBufferSize()));
+        } catch (final GeneralSecurityException | IOException _) {
+            // the handshake reports the problem
+        }
+        Ed25519.precompute();
     }
 
     private static byte[] context(final NodeId client, final NodeId listener) {
