@@ -30,6 +30,7 @@ public final class ClientSession extends Session {
     /** Null if this end sends the frames. */
     private Subscription frames;
 
+    private boolean hasSentCopy;
     private boolean isRequested;
     private boolean hasBegun;
     private int framesSessionId;
@@ -147,9 +148,12 @@ public final class ClientSession extends Session {
     }
 
     private int request() {
-        if (!writer.isConnected()
-                || !endpoint.isReplyReady(replies)
-                || frames != null && !endpoint.isReplyReady(frames)) {
+        final boolean hasPorts = endpoint.isReplyReady(replies) && (frames == null || endpoint.isReplyReady(frames));
+        if (hasPorts && connection != null && !hasSentCopy) {
+            hasSentCopy = true;
+            connection.trySend(EarlyRequests.encode(writer.sessionId(), this::fill));
+        }
+        if (!hasPorts || !writer.isConnected()) {
             if (isLate(CONNECT_NS)) {
                 throw new SessionException(
                         FailureCode.INTERRUPTED,
@@ -160,7 +164,15 @@ public final class ClientSession extends Session {
             }
             return 0;
         }
-        writer.begin(new OpenRequestEncoder())
+        fill(writer.begin(new OpenRequestEncoder()));
+        writer.end();
+        progressed();
+        isRequested = true;
+        return 1;
+    }
+
+    private void fill(final OpenRequestEncoder request) {
+        request
                 .protocol(protocol.schemaId())
                 .lowestVersion(protocol.lowestVersion())
                 .highestVersion(protocol.highestVersion())
@@ -171,10 +183,6 @@ public final class ClientSession extends Session {
                 .framesPort(frames == null ? 0 : endpoint.replyPort(frames))
                 .framesSessionId(framePublication == null ? 0 : framePublication.sessionId())
                 .suite(code(suite));
-        writer.end();
-        progressed();
-        isRequested = true;
-        return 1;
     }
 
     private boolean areFramesConnected() {

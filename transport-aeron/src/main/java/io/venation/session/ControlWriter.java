@@ -91,6 +91,11 @@ public final class ControlWriter implements AutoCloseable {
         return 1;
     }
 
+    /** Returns the Aeron session of the stream. */
+    int sessionId() {
+        return publication.sessionId();
+    }
+
     public boolean isConnected() {
         return publication.isConnected();
     }

@@ -1,5 +1,8 @@
 package io.venation.session;
 
+import io.venation.security.MessageOutput;
+import java.io.IOException;
+import org.agrona.DirectBuffer;
 import io.venation.codec.session.FailureCode;
 import io.venation.security.ConnectionHandler;
 import io.venation.security.ConnectionKeys;
@@ -14,7 +17,11 @@ import io.venation.security.KeyNumbers;
 final class NodeConnection implements ConnectionHandler {
     private final DatagramKeys keys;
     private final DatagramPeer peer;
-    private volatile boolean isReady;
+    private final EarlyRequests earlyRequests = new EarlyRequests();
+
+    /** Null before the first connection. */
+    private volatile MessageOutput output;
+
     private volatile boolean hasEnded;
     /** Reason for the end, or null if a process has closed the connection. Written before the keys are removed. */
     private volatile SessionException failure;
@@ -38,7 +45,16 @@ final class NodeConnection implements ConnectionHandler {
     @Override
     public void onReady(final ConnectionKeys connected, final KeyNumbers numbers) {
         keys.sendUnder(peer, connected, numbers);
-        isReady = true;
+    }
+
+    @Override
+    public void onOpen(final MessageOutput opened) {
+        output = opened;
+    }
+
+    @Override
+    public void onMessage(final DirectBuffer message, final int length) throws IOException {
+        earlyRequests.add(message, length);
     }
 
     @Override
@@ -55,9 +71,26 @@ final class NodeConnection implements ConnectionHandler {
         return peer;
     }
 
+    /** Returns the requests that the other process has sent over TLS. */
+    EarlyRequests earlyRequests() {
+        return earlyRequests;
+    }
+
+    /** Sends a message over TLS that the other process does not depend on. Returns at once. */
+    void trySend(final byte[] message) {
+        final MessageOutput current = output;
+        Thread.ofPlatform().daemon().name("tls-request").start(() -> {
+            try {
+                current.send(message);
+            } catch (final IOException _) {
+                // the client connects again
+            }
+        });
+    }
+
     /** Returns whether sessions can use the connection. */
     boolean isReady() {
-        return isReady;
+        return output != null;
     }
 
     /** Returns whether no datagram can arrive any more. */

@@ -22,6 +22,9 @@ final class ServerSession extends Session {
     private int framesSessionId;
     private boolean hasPlace;
 
+    /** The version of the protocol, or 0 before the request or its copy. */
+    private int chosenVersion;
+
     ServerSession(
             final SessionServer server,
             final SessionContext context,
@@ -39,6 +42,12 @@ final class ServerSession extends Session {
     @Override
     int connect() throws IOException {
         if (!hasHandshake()) {
+            if (connection != null && chosenVersion == 0) {
+                final OpenRequestDecoder copy = connection.earlyRequests().take(image.sessionId());
+                if (copy != null) {
+                    openStreams(copy);
+                }
+            }
             final int work = reader.poll(1);
             if (work == 0 && reader.isEnded()) {
                 throw gone();
@@ -88,6 +97,16 @@ final class ServerSession extends Session {
         }
         final OpenRequestDecoder request =
                 new OpenRequestDecoder().wrap(buffer, offset, header.blockLength(), header.version());
+        if (chosenVersion == 0) {
+            openStreams(request);
+        } else if (request.sessionId() != sessionId) {
+            throw new SessionException(FailureCode.PROTOCOL_VIOLATION, "the handshake differs from its copy");
+        }
+        version = chosenVersion;
+        progressed();
+    }
+
+    private void openStreams(final OpenRequestDecoder request) {
         sessionId = request.sessionId();
         framesSessionId = request.framesSessionId();
         writer = own(new ControlWriter(
@@ -103,8 +122,7 @@ final class ServerSession extends Session {
         } else {
             framePublication = own(publish(framesChannel(request.framesPort()), request.framesStreamId()));
         }
-        version = chosen;
-        progressed();
+chosenVersion = chosen;
     }
 
     /** Returns the MTU for this client, or 0 for the default. If the client's MTU is below the default, returns the smaller of both. */
