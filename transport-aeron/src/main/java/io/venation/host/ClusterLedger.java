@@ -93,8 +93,8 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
     private static final String CONSENSUS = "consensus";
     /** System property of {@code venation try}: this node lies to the other members while a file with this name exists. */
     private static final String LIE = "io.venation.lie";
-    /** Time between two turns while the node connects to a cluster. */
-    private static final long CONNECT_MS = 5;
+    /** Time between two turns while the node connects to a cluster, or while commands wait. No signal tells it to send them again. */
+    private static final long BUSY_MS = 5;
 
     private static final long IDLE_MS = 100;
     private static final long KEEP_MS = 1_000;
@@ -182,7 +182,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
 
     private volatile LedgerNode node;
     private WorkSignal.Listener answers;
-    private boolean isConnecting;
+    private boolean isTurnPlanned;
     /** See {@link #definitions}: the last result, and the state that contains it. */
     private volatile List<LedgerDefinition> definitions = List.of();
 
@@ -501,13 +501,14 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         while (!submitted.isEmpty() && submitted.peek().pass()) {
             submitted.remove();
         }
-        if (node.sendCommands()) {
+        final boolean isWaiting = node.sendCommands();
+        if (isWaiting) {
             answers.runAfter(seen);
         }
-        if (!isConnected && !isConnecting) {
-            isConnecting = true;
-            thread.after(CONNECT_MS, () -> {
-                isConnecting = false;
+        if ((isWaiting || !isConnected) && !isTurnPlanned) {
+            isTurnPlanned = true;
+            thread.after(BUSY_MS, () -> {
+                isTurnPlanned = false;
                 work();
             });
         }
