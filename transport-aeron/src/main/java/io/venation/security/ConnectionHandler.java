@@ -35,7 +35,8 @@ public interface ConnectionHandler {
     default void onOpen(final MessageOutput output) {}
 
     /**
-     * Handles a message that is not about the connection itself. Only nodes of a network exchange such messages.
+     * Handles a message that is not about the connection itself. Nodes of a network exchange such messages, and a client
+     * sends one for each session.
      *
      * @param message contains the message from offset 0 until this method returns.
      * @param length  in bytes.

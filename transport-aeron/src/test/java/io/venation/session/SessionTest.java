@@ -1,6 +1,7 @@
 package io.venation.session;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -16,6 +17,7 @@ import io.venation.codec.peer.PositionRequestEncoder;
 import io.venation.codec.session.CloseEncoder;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
+import io.venation.codec.session.OpenRequestDecoder;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Suite;
 import io.venation.security.KeyDirectory;
@@ -35,6 +37,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
@@ -361,6 +364,45 @@ class SessionTest {
                         .contains("To allow it: venation keys trust self " + id() + " --allow store-read,store-write"),
                 server.failure.getMessage());
         assertTrue(client.failure.getMessage().contains("not allowed. The output there"), client.failure.getMessage());
+        client.session.close();
+    }
+
+    @Test
+    void shouldSendACopyOfTheRequestOverTls() throws Exception {
+        final SessionEndpoint endpoint = serveWithKeys();
+        final Recorder first = open(endpoint, 2, 2);
+        Turns.until(first.session::isOpen, agent(first), serverAgent);
+        final EarlyRequests copies = served.getFirst().session.connection.earlyRequests();
+        final Recorder second = open(endpoint, 2, 3);
+        Turns.until(() -> second.session.writer != null, agent(second));
+        final AtomicReference<OpenRequestDecoder> copy = new AtomicReference<>();
+        Turns.until(
+                () -> copy.updateAndGet(known -> known == null ? copies.take(second.session.writer.sessionId()) : known)
+                        != null,
+                agent(second));
+        assertEquals(3, copy.get().highestVersion());
+        Turns.until(second.session::isOpen, agent(second), serverAgent); // the server no longer has the copy
+        first.session.close();
+        second.session.close();
+    }
+
+    @Test
+    void shouldOpenTheRepliesForACopyAndRefuseAnotherRequest() throws Exception {
+        final Recorder client = open(serveWithKeys(), 2, 2);
+        client.session.doWork(); // opens its streams, but sends no request
+        Turns.until(client.session.connection::isReady, serverAgent);
+        client.session.connection.trySend(EarlyRequests.encode(
+                client.session.writer.sessionId(),
+                request -> request.protocol(PositionRequestEncoder.SCHEMA_ID)
+                        .lowestVersion(2)
+                        .highestVersion(2)
+                        .replyPort(FreePort.find())
+                        .suite(Session.code(Suite.DEFAULT))));
+        Turns.until(() -> !served.isEmpty() && served.getFirst().session.writer != null, serverAgent);
+        final Recorder server = served.getFirst();
+        assertFalse(server.hasEnded || server.session.hasHandshake());
+        Turns.until(() -> server.hasEnded, agent(client), serverAgent);
+        assertEquals("the handshake differs from its copy", server.failure.getMessage());
         client.session.close();
     }
 }
