@@ -3,11 +3,13 @@ package io.venation.cli;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
 import io.venation.security.CipherWarmUp;
+import io.venation.security.EarlySocket;
 import io.venation.security.KeyDirectory;
 import io.venation.security.TrustedNode;
 import io.venation.session.NodeConnections;
 import io.venation.session.SessionEndpoint;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.agrona.concurrent.SystemNanoClock;
@@ -46,6 +48,11 @@ final class NetworkOption {
     private boolean isOpen;
 
     private KeyDirectory keys;
+
+    /** See {@link #clientKeys}; null if there is none. */
+    private EarlySocket early;
+
+    private HostPort earlyAddress;
 
     private Path directory() {
         return directory == null ? KeyDirectory.defaultPath() : directory;
@@ -104,6 +111,15 @@ final class NetworkOption {
      * @return null if the connections are open.
      */
     KeyDirectory keys(final HostPort address, final String danger) throws IOException {
+        return keys(address, danger, false);
+    }
+
+    /** Does the same for a command that will {@link #connect} at once. If the listener is on another machine, TCP starts now. */
+    KeyDirectory clientKeys(final HostPort address, final String danger) throws IOException {
+        return keys(address, danger, true);
+    }
+
+    private KeyDirectory keys(final HostPort address, final String danger, final boolean connects) throws IOException {
         // The name service can give a loopback address now, and that of a stranger for the next connection.
         final boolean isLoopback = address.address().isLoopbackAddress()
                 && (address.host().equalsIgnoreCase("localhost")
@@ -126,6 +142,10 @@ final class NetworkOption {
             return null;
         }
         if (!isLoopback) {
+            if (connects && keys == null) {
+                early = new EarlySocket(new InetSocketAddress(address.address(), address.port()));
+                earlyAddress = address;
+            }
             CipherWarmUp.start();
         }
         if (keys == null) {
@@ -143,8 +163,10 @@ final class NetworkOption {
      * Starts to connect to a listener. The caller then starts the driver: {@link HostPort#launchDriver(LineOptions,
      * NodeConnections)}. The keys and the result are null if the connections are open.
      */
-    static NodeConnections connect(final SessionEndpoint listener, final KeyDirectory keys) {
-        return keys == null ? null : NodeConnections.begin(listener, keys, SystemNanoClock.INSTANCE);
+    NodeConnections connect(final HostPort address, final SessionEndpoint listener, final KeyDirectory own) {
+        final EarlySocket socket = address.equals(earlyAddress) ? early : null;
+        earlyAddress = null;
+        return own == null ? null : NodeConnections.begin(listener, socket, own, SystemNanoClock.INSTANCE);
     }
 
     /** Returns the part of a greeting that tells how many nodes can connect, for example {@code " from 1 trusted node"}. */

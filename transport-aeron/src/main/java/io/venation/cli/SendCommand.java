@@ -121,7 +121,7 @@ public final class SendCommand implements VenationCommand {
     public Integer call() throws IOException {
         final Console console = Console.of(spec);
         address = network.peer(to);
-        keys = network.keys(address, "send");
+        keys = network.clientKeys(address, "send");
         if (store != null && (name != null || overwrites)) {
             throw new ParameterException(spec.commandLine(), "--store cannot be combined with --as or --overwrite");
         }
@@ -203,7 +203,7 @@ public final class SendCommand implements VenationCommand {
             final Function<SessionContext, SendAgent> agent)
             throws IOException {
         receivePort.requireFree();
-        try (NodeConnections nodes = NetworkOption.connect(receiver, keys);
+        try (NodeConnections nodes = network.connect(address, receiver, keys);
                 EmbeddedDriver driver = address.launchDriver(line.options(), nodes);
                 Progress progress = Progress.of(console, "sent", totalBytes, options.json())) {
             final TransferSummary summary = SendRunner.run(

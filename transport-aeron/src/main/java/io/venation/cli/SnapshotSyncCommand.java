@@ -196,7 +196,7 @@ final class SnapshotSyncCommand extends StorageCommand {
     private void warnUnauthenticated() throws IOException {
         final HostPort peer = StoreSources.peer(source, network);
         if (peer != null) {
-            network.keys(peer, "choose the roots that TARGET pins");
+            network.clientKeys(peer, "choose the roots that TARGET pins");
         }
     }
 

@@ -112,14 +112,14 @@ final class StoreSources implements AutoCloseable {
     }
 
     private Source open(final String name, final HostPort peer, final Digest firstFrame) throws IOException {
-        final KeyDirectory keys = network.keys(peer, null);
+        final KeyDirectory keys = network.clientKeys(peer, null);
         final SessionEndpoint endpoint = SessionEndpoint.to(
                         peer.host(), peer.port(), 0, Long.MAX_VALUE, receivePort.port())
                 .of(peer.node());
         if (driver == null) {
             Interruption.defer();
             receivePort.requireFree();
-            nodes = NetworkOption.connect(endpoint, keys);
+            nodes = network.connect(peer, endpoint, keys);
             driver = peer.launchDriver(LineOptions.ofProperties(), nodes);
             startNs = System.nanoTime();
             // Loads the libraries of the store while the session connects. Opening the store reports any error again.

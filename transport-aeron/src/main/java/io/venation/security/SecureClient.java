@@ -26,7 +26,9 @@ public final class SecureClient implements AutoCloseable {
 
     private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     /** Time for the first connection. */
-    private static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(4);
+    private static final int CONNECT_MS = 4_000;
+
+    private static final long CONNECT_NS = TimeUnit.MILLISECONDS.toNanos(CONNECT_MS);
     /** Time for an attempt, if a stranger answers with one byte after the other. */
     private static final long ATTEMPT_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -139,25 +141,59 @@ public final class SecureClient implements AutoCloseable {
             final ConnectionHandler handler,
             final NanoClock clock)
             throws IOException {
+        return new SecureClient(source, host, port, expectedNode, keys, handler, clock).start(null);
+    }
+
+    /**
+     * Starts to connect and returns at once, as above.
+     *
+     * @param host         name or address of the listener.
+     * @param port         of the listener.
+     * @param early        to the same listener, for the first attempt; or null.
+     * @param expectedNode name of the only trusted node to accept, or null for all.
+     * @param keys         contains the key of this node and the trusted nodes.
+     * @param handler      receives the keys, or the reason if no connection is possible.
+     * @param clock        measures all deadlines.
+     * @return the client.
+     * @throws IOException if the key cannot be read.
+     */
+    public static SecureClient open(
+            final String host,
+            final int port,
+            final EarlySocket early,
+            final String expectedNode,
+            final KeyDirectory keys,
+            final ConnectionHandler handler,
+            final NanoClock clock)
+            throws IOException {
+        return new SecureClient(null, host, port, expectedNode, keys, handler, clock).start(early);
+    }
+
+    private SecureClient start(final EarlySocket early) throws IOException {
         InetSocketAddress.createUnresolved(host, port); // checks the port
         keys.key();
-        final SecureClient client = new SecureClient(source, host, port, expectedNode, keys, handler, clock);
         // The JVM polls the sockets of virtual threads in a native method, and then takes 0.3 s longer to exit.
-        Thread.ofPlatform().daemon().name("tls-client").start(client::run);
-        Thread.ofPlatform().daemon().name("tls-timer").start(client::watch);
-SecureConnection.prepare();
-        return client;
+        Thread.ofPlatform().daemon().name("tls-client").start(() -> run(early));
+        Thread.ofPlatform().daemon().name("tls-timer").start(this::watch);
+        SecureConnection.prepare();
+        return this;
     }
 
     /** Connects again and again until another attempt is useless. */
-    private void run() {
+    private void run(final EarlySocket first) {
+        EarlySocket early = first;
         String reason = null;
         boolean isTemporary = false;
         while (!isClosed && reason == null) {
-            try (Socket attempt = new Socket()) {
+            try (Socket attempt = early == null ? new Socket() : early.socket()) {
                 socket = attempt;
                 if (!isClosed) { // otherwise close() has not seen this socket
-                    connect(attempt);
+                    if (early == null) {
+                        connect(attempt);
+                    } else {
+                        early.await(CONNECT_MS);
+                    }
+                    use(attempt);
                 }
             } catch (final RefusalException e) {
                 reason = e.getMessage();
@@ -165,6 +201,7 @@ SecureConnection.prepare();
                 reason = onLoss(e);
                 isTemporary = removal == null;
             }
+            early = null;
         }
         final boolean wasClosed = isClosed;
         isClosed = true; // stops the timer
@@ -179,13 +216,16 @@ SecureConnection.prepare();
         if (address.isUnresolved()) {
             throw new IOException("unknown host");
         }
-        final int timeoutMs = (int) TimeUnit.NANOSECONDS.toMillis(CONNECT_NS);
         if (source != null) {
             attempt.bind(new InetSocketAddress(source, 0));
         }
-        attempt.connect(address, timeoutMs);
+        attempt.connect(address, CONNECT_MS);
+    }
+
+    /** Makes the handshake, and reads until the connection ends. */
+    private void use(final Socket attempt) throws IOException {
         attempt.setTcpNoDelay(true);
-        attempt.setSoTimeout(timeoutMs);
+        attempt.setSoTimeout(CONNECT_MS);
         final SecureConnection connected = authenticate(attempt);
         connected.recordNewKey(keys);
         expectedNode = connected.peer(); // the handler continues with the same node only

@@ -1,7 +1,5 @@
 package io.venation.security;
 
-import javax.net.ssl.SSLEngine;
-import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.codec.security.EndEncoder;
@@ -25,12 +23,14 @@ import javax.crypto.spec.HKDFParameterSpec;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
  * One end of a TLS 1.3 connection between two nodes. One thread makes the handshake and reads. Any thread may call the
@@ -49,7 +49,7 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
 
     private static final long END_MS = 1_000;
 
- private static final AtomicBoolean IS_PREPARED = new AtomicBoolean();
+    private static final AtomicBoolean IS_PREPARED = new AtomicBoolean();
 
     private final Socket socket;
     private final SSLSocket tls;
@@ -96,7 +96,7 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
                     (isClient
                             ? context.getSocketFactory().createSocket(socket, null, socket.getPort(), false)
                             : context.getSocketFactory().createSocket(socket, consumed, false));
-tls.setSSLParameters(parameters());
+            tls.setSSLParameters(parameters());
             tls.setUseClientMode(isClient);
             tls.startHandshake();
             if (peer.node() == null) {
@@ -144,7 +144,9 @@ tls.setSSLParameters(parameters());
             final SSLEngine engine = context.createSSLEngine();
             engine.setUseClientMode(true);
             engine.setSSLParameters(parameters());
-            engine.wrap(ByteBuffer.allocate(0), ByteBuffer.allocate(engine.getSession().getPacketBufferSize()));
+            engine.wrap(
+                    ByteBuffer.allocate(0),
+                    ByteBuffer.allocate(engine.getSession().getPacketBufferSize()));
         } catch (final GeneralSecurityException | IOException _) {
             // the handshake reports the problem
         }

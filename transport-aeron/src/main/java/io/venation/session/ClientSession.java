@@ -172,8 +172,7 @@ public final class ClientSession extends Session {
     }
 
     private void fill(final OpenRequestEncoder request) {
-        request
-                .protocol(protocol.schemaId())
+        request.protocol(protocol.schemaId())
                 .lowestVersion(protocol.lowestVersion())
                 .highestVersion(protocol.highestVersion())
                 .sessionId(sessionId)

@@ -1,14 +1,14 @@
 package io.venation.session;
 
-import io.venation.security.MessageOutput;
-import java.io.IOException;
-import org.agrona.DirectBuffer;
 import io.venation.codec.session.FailureCode;
 import io.venation.security.ConnectionHandler;
 import io.venation.security.ConnectionKeys;
 import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramPeer;
 import io.venation.security.KeyNumbers;
+import io.venation.security.MessageOutput;
+import java.io.IOException;
+import org.agrona.DirectBuffer;
 
 /**
  * The connection to one process at another node, as its sessions see it. They continue while the TLS connection is lost,

@@ -5,6 +5,7 @@ import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
 import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramPeer;
+import io.venation.security.EarlySocket;
 import io.venation.security.KeyDirectory;
 import io.venation.security.SecureClient;
 import io.venation.security.SecureListener;
@@ -74,14 +75,15 @@ public final class NodeConnections implements AutoCloseable {
      * Both take long, so they run at the same time.
      *
      * @param endpoint of the first session.
+     * @param early    to its listener, or null.
      * @param keys     contains the key of this node and the trusted nodes. Changes take effect within seconds.
      * @param clock    measures all deadlines.
      * @return the connections.
      */
     public static NodeConnections begin(
-            final SessionEndpoint endpoint, final KeyDirectory keys, final NanoClock clock) {
+            final SessionEndpoint endpoint, final EarlySocket early, final KeyDirectory keys, final NanoClock clock) {
         final NodeConnections connections = new NodeConnections(new DatagramKeys(), keys, clock);
-        connections.servers.put(Listener.of(endpoint), connections.open(endpoint));
+        connections.servers.put(Listener.of(endpoint), connections.open(endpoint, early));
         return connections;
     }
 
@@ -107,19 +109,20 @@ public final class NodeConnections implements AutoCloseable {
         Server server = servers.get(listener);
         final boolean isNew = server != null && server.sessionCount == 0; // its first session reports a failure
         if (server == null || !isNew && server.connection.hasEnded()) {
-            server = open(endpoint);
+            server = open(endpoint, null);
             servers.put(listener, server);
         }
         server.sessionCount++;
         return server.connection;
     }
 
-    private Server open(final SessionEndpoint endpoint) {
+    private Server open(final SessionEndpoint endpoint, final EarlySocket early) {
         final NodeConnection connection = new NodeConnection(datagramKeys, true);
         try {
             final SecureClient client = SecureClient.open(
                     endpoint.address().getHostString(),
                     endpoint.address().getPort(),
+                    early,
                     endpoint.node(),
                     keys,
                     connection,

@@ -122,7 +122,7 @@ final class ServerSession extends Session {
         } else {
             framePublication = own(publish(framesChannel(request.framesPort()), request.framesStreamId()));
         }
-chosenVersion = chosen;
+        chosenVersion = chosen;
     }
 
     /** Returns the MTU for this client, or 0 for the default. If the client's MTU is below the default, returns the smaller of both. */

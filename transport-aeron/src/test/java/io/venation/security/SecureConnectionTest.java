@@ -737,4 +737,34 @@ class SecureConnectionTest {
         }
         assertTrue(accepted.isEmpty());
     }
+
+    private RecordedConnection connectAfter(final EarlySocket early) throws IOException {
+        final RecordedConnection client = new RecordedConnection();
+        open.add(SecureClient.open(HOST, listener.port(), early, null, keysA, client, this::nanoTime));
+        return client;
+    }
+
+    @Test
+    void shouldUseAnEarlySocket() throws Exception {
+        final EarlySocket early = new EarlySocket(new InetSocketAddress(HOST, listener.port()));
+        awaitTrue(() -> listener.handshakeCount() == 1);
+        connectAfter(early).awaitReady();
+        assertEquals(0, listener.handshakeCount());
+    }
+
+    /** The user can take long to type a password. */
+    @Test
+    void shouldConnectAgainIfTheListenerHasClosedTheEarlySocket() throws Exception {
+        final EarlySocket early = new EarlySocket(new InetSocketAddress(HOST, listener.port()));
+        awaitTrue(() -> listener.handshakeCount() == 1);
+        skipFiveSeconds();
+        awaitTrue(() -> listener.handshakeCount() == 0);
+        connectAfter(early).awaitReady();
+    }
+
+    @Test
+    void shouldConnectAgainIfTheEarlySocketHasFailed() throws Exception {
+        connectAfter(new EarlySocket(new InetSocketAddress(HOST, FreePort.find())))
+                .awaitReady();
+    }
 }

@@ -1,0 +1,51 @@
+package io.venation.security;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Opens a TCP connection in the background, for the first attempt of a {@link SecureClient}. A new process reads its key meanwhile, which
+ * takes about as long as a round trip between two sites. Thread-safe.
+ */
+public final class EarlySocket {
+    private final Socket socket = new Socket();
+
+    private final FutureTask<Void> connecting;
+
+    /**
+     * Starts to connect, and returns at once. The listener closes the connection if it stays unused for 5 s.
+     *
+     * @param address of the listener, resolved.
+     */
+    public EarlySocket(final InetSocketAddress address) {
+        connecting = new FutureTask<>(() -> {
+            socket.connect(address);
+            return null;
+        });
+        Thread.ofPlatform().daemon().name("tcp-connect").start(connecting);
+    }
+
+    /** Returns the socket, which may not be connected yet. The caller closes it. */
+    Socket socket() {
+        return socket;
+    }
+
+    /** Waits until the socket is connected. */
+    void await(final int timeoutMs) throws IOException {
+        try {
+            connecting.get(timeoutMs, TimeUnit.MILLISECONDS);
+        } catch (final ExecutionException e) {
+            throw new IOException(e.getCause().getMessage(), e);
+        } catch (final TimeoutException e) {
+            throw new IOException("Connect timed out", e);
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        }
+    }
+}
