@@ -15,7 +15,6 @@ import picocli.CommandLine.Command;
                     + "nothing. Over TCP, a BLAKE3 hash follows each frame. Both ends compute it with commons-codec."
         })
 public final class BenchUdpCommand extends AeronThroughputCommand {
-    static final String ENCRYPTED = "-encrypted";
 
     /** Called by picocli. */
     public BenchUdpCommand() {}

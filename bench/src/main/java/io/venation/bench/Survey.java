@@ -77,8 +77,8 @@ final class Survey {
                     name,
                     way.getKey().equals(ThroughputCommand.RAW)
                             ? MEMORY
-                            : name.endsWith(BenchUdpCommand.ENCRYPTED)
-                                    ? name.replace(BenchUdpCommand.ENCRYPTED, "")
+                            : name.endsWith(ThroughputCommand.ENCRYPTED)
+                                    ? name.replace(ThroughputCommand.ENCRYPTED, "")
                                     : prefix + ThroughputCommand.RAW);
         }
     }

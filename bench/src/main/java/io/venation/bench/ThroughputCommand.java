@@ -4,7 +4,9 @@ import io.venation.cli.Interruption;
 import io.venation.cli.VenationCommand;
 import io.venation.frame.LatticeFrame;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +20,8 @@ abstract class ThroughputCommand implements VenationCommand {
     static final String RAW = "raw";
     static final String SEALED = "sealed";
     static final String PEER = "peer:";
+    static final String ENCRYPTED = "-encrypted";
+
     private static final String SEAL = "seal";
 
     @Spec
@@ -61,12 +65,12 @@ abstract class ThroughputCommand implements VenationCommand {
     /** Measures the variants of one setting, and sealing alone for comparison, and prints the results. */
     final void measure(final String what, final String setting, final Throughput throughput)
             throws InterruptedException, ExecutionException {
-        final Map<String, Double> medians = new LinkedHashMap<>();
+        final Map<String, Throughput.Figure> figures = new LinkedHashMap<>();
         for (final Throughput.Figure figure :
                 throughput.add(SEAL, SealWay::new).measure(rounds, TimeUnit.MILLISECONDS.toNanos(millis))) {
             final boolean isSeal = figure.variant().equals(SEAL);
             final double framesPerS = figure.median() * 1e9 / LatticeFrame.LENGTH;
-            medians.put(figure.variant(), figure.median());
+            figures.put(figure.variant(), figure);
             final Map<String, Object> row =
                     output.row(isSeal ? SEAL : what, isSeal ? "one thread, in cache" : figure.variant());
             row.put("setting", setting);
@@ -87,6 +91,17 @@ abstract class ThroughputCommand implements VenationCommand {
         }
         output.line(
                 "sealed: %.2f of raw, %.2f of sealing alone",
-                medians.get(SEALED) / medians.get(RAW), medians.get(SEALED) / medians.get(SEAL));
+                figures.get(SEALED).median() / figures.get(RAW).median(),
+                figures.get(SEALED).median() / figures.get(SEAL).median());
+        for (final String open : List.of(RAW, SEALED)) {
+            final Throughput.Figure encrypted = figures.get(open + ENCRYPTED);
+            if (encrypted != null) {
+                final double[] ratios = new double[rounds];
+                Arrays.setAll(
+                        ratios,
+                        round -> encrypted.gbPerS()[round] / figures.get(open).gbPerS()[round]);
+                output.line("%s of %s, round by round: %s", encrypted.variant(), open, Spread.of(ratios));
+            }
+        }
     }
 }
