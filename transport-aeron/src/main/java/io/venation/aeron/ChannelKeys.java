@@ -8,6 +8,8 @@ import io.aeron.Subscription;
 import io.aeron.driver.media.UdpChannel;
 import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramPeer;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -128,10 +130,28 @@ public final class ChannelKeys {
                 .map(uri::get)
                 .filter(Objects::nonNull)
                 .toList();
-        if (addresses.isEmpty() || !addresses.stream().allMatch(ChannelProfile::isLoopback)) {
+        if (addresses.isEmpty()
+                || !addresses.stream()
+                        .allMatch(address -> isLoopback(address.substring(0, Math.max(0, address.lastIndexOf(':')))))) {
             throw new IllegalArgumentException(
                     channel + ": has no keys, so other machines could read and change the stream."
                             + " Encrypt the channel, or set isOpen to true in a closed network");
+        }
+    }
+
+    /**
+     * Returns whether a host is on this machine, so that its connections need no keys. Of all names, only {@code localhost} counts. The
+     * name service could give a loopback address now, and that of a stranger for the next connection.
+     *
+     * @param host a name or an IP address.
+     * @return true for {@code localhost} and for addresses of loopback.
+     */
+    public static boolean isLoopback(final String host) {
+        try {
+            return (host.equalsIgnoreCase("localhost") ? InetAddress.getByName(host) : InetAddress.ofLiteral(host))
+                    .isLoopbackAddress();
+        } catch (final IllegalArgumentException | UnknownHostException _) {
+            return false;
         }
     }
 

@@ -96,16 +96,6 @@ public final class ChannelProfile {
         return remote instanceof Inet6Address ? NETWORK_MTU_IPV6 : NETWORK_MTU;
     }
 
-    /** Returns whether only this machine can reach {@code HOST:PORT}. */
-    static boolean isLoopback(final String address) {
-        try {
-            return InetAddress.getByName(address.substring(0, Math.max(0, address.lastIndexOf(':'))))
-                    .isLoopbackAddress();
-        } catch (final UnknownHostException e) {
-            return false;
-        }
-    }
-
     /** Returns the host of {@code HOST:PORT}, or null if it is missing or unknown. */
     private static InetAddress host(final String endpoint) {
         final int colon = endpoint.lastIndexOf(':');

@@ -1,5 +1,6 @@
 package io.venation.cli;
 
+import io.venation.aeron.ChannelKeys;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
 import io.venation.security.CipherWarmUp;
@@ -9,6 +10,7 @@ import io.venation.security.TrustedNode;
 import io.venation.session.NodeConnections;
 import io.venation.session.SessionEndpoint;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
@@ -120,10 +122,8 @@ final class NetworkOption {
     }
 
     private KeyDirectory keys(final HostPort address, final String danger, final boolean connects) throws IOException {
-        // The name service can give a loopback address now, and that of a stranger for the next connection.
-        final boolean isLoopback = address.address().isLoopbackAddress()
-                && (address.host().equalsIgnoreCase("localhost")
-                        || ADDRESS.matcher(address.host()).matches());
+        final InetAddress resolved = address.address();
+        final boolean isLoopback = ChannelKeys.isLoopback(address.host());
         if (isOpen && (directory != null || address.node() != null)) {
             throw new ParameterException(
                     spec.commandLine(),
@@ -143,7 +143,7 @@ final class NetworkOption {
         }
         if (!isLoopback) {
             if (connects && keys == null) {
-                early = new EarlySocket(new InetSocketAddress(address.address(), address.port()));
+                early = new EarlySocket(new InetSocketAddress(resolved, address.port()), SystemNanoClock.INSTANCE);
                 earlyAddress = address;
             }
             CipherWarmUp.start();

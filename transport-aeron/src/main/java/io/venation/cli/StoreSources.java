@@ -112,7 +112,7 @@ final class StoreSources implements AutoCloseable {
     }
 
     private Source open(final String name, final HostPort peer, final Digest firstFrame) throws IOException {
-        final KeyDirectory keys = network.clientKeys(peer, null);
+        final KeyDirectory keys = driver == null ? network.clientKeys(peer, null) : network.keys(peer, null);
         final SessionEndpoint endpoint = SessionEndpoint.to(
                         peer.host(), peer.port(), 0, Long.MAX_VALUE, receivePort.port())
                 .of(peer.node());

@@ -45,6 +45,9 @@ public final class DatagramKeys {
     }
 
     private DatagramKeys(final long keyLifeNs, final boolean isForNodes) {
+        if (System.getProperty(AesGcm.PROPERTY) != null) {
+            AesGcm.library(); // reports a wrong value now, and not in each handshake
+        }
         this.keyLifeNs = keyLifeNs;
         this.isForNodes = isForNodes;
     }

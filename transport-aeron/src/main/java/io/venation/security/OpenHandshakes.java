@@ -5,9 +5,9 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.SequencedSet;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.collections.Long2LongCounterMap;
@@ -15,20 +15,22 @@ import org.agrona.collections.Long2LongCounterMap;
 /**
  * Limits the connections whose other end has not proved that it is a trusted node. At the limit, the address with the most
  * connections loses one: the oldest that has sent nothing, or else its oldest. So many clients behind one address can connect at the
- * same time. If addresses have equally many, those of earlier trusted nodes lose theirs last. Thread-safe.
+ * same time. The last address of a trusted node may have a few more, so strangers with many addresses cannot lock it out.
+ * Thread-safe.
  */
 final class OpenHandshakes {
     static final int LIMIT = 64;
     static final long LIFE_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Number of addresses of trusted nodes that the listener remembers. */
-    private static final int KNOWN_LIMIT = 1_024;
+    /** So many connections from the last address of a trusted node do not count against that address. */
+    private static final int KNOWN_ALLOWANCE = 4;
 
     /** An open handshake. */
     static final class Handshake {
         private final Socket socket;
         private final long source;
         private final long startNs;
+        private int allowance;
         private volatile boolean isActive;
 
         private Handshake(final Socket socket, final long startNs) {
@@ -48,8 +50,8 @@ final class OpenHandshakes {
 
     private final Long2LongCounterMap counts = new Long2LongCounterMap(0);
 
-    /** Addresses from which trusted nodes have connected, the latest last. */
-    private final SequencedSet<Long> known = new LinkedHashSet<>();
+    /** By name of a trusted node: the address from which it has last connected. */
+    private final Map<String, Long> known = new HashMap<>();
 
     /**
      * Returns an IPv4 address, or the first half of an IPv6 address. That half identifies a network, and one machine has all
@@ -62,11 +64,12 @@ final class OpenHandshakes {
 
     synchronized Handshake add(final Socket socket, final long nowNs) {
         final Handshake added = new Handshake(socket, nowNs);
+        added.allowance = known.containsValue(added.source) ? KNOWN_ALLOWANCE : 0;
         counts.incrementAndGet(added.source);
         if (open.size() == LIMIT) {
             close(open.stream()
-                    .max(Comparator.<Handshake>comparingLong(handshake -> counts.get(handshake.source))
-                            .thenComparing(handshake -> !known.contains(handshake.source))
+                    .max(Comparator.<Handshake>comparingLong(
+                                    handshake -> counts.get(handshake.source) - handshake.allowance)
                             .thenComparing(handshake -> !handshake.isActive))
                     .orElseThrow());
         }
@@ -85,13 +88,9 @@ final class OpenHandshakes {
         }
     }
 
-    /** Ends a handshake whose other end has proved that it is a trusted node. */
-    synchronized void complete(final Handshake handshake) {
-        remove(handshake);
-        known.addLast(handshake.source);
-        if (known.size() > KNOWN_LIMIT) {
-            known.removeFirst();
-        }
+    /** Records the address of a handshake as that of a trusted node. */
+    synchronized void remember(final Handshake handshake, final String node) {
+        known.put(node, handshake.source);
     }
 
     synchronized void closeOld(final long nowNs) {

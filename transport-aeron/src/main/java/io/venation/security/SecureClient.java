@@ -181,7 +181,7 @@ public final class SecureClient implements AutoCloseable {
 
     /** Connects again and again until another attempt is useless. */
     private void run(final EarlySocket first) {
-        EarlySocket early = first;
+        EarlySocket early = first == null ? null : first.ifRecent(clock.nanoTime());
         String reason = null;
         boolean isTemporary = false;
         while (!isClosed && reason == null) {

@@ -196,14 +196,7 @@ public final class SecureListener implements AutoCloseable {
                 greeting.clientId());
         try {
             recordNewKey(connection);
-            // A client can delay its handshake, so the list may have changed since the check of its key.
-            final TrustedNodes trusted = keys.trusted();
-            final TrustedNode node = trusted.find(connection.node().id());
-            if (node != null && node.name().equals(connection.peer())) {
-                handshakes.complete(handshake); // a stranger keeps its short deadline
-            } else if (node != null
-                    || clientLimits == null
-                    || trusted.isRefused(connection.node().id())) {
+            if (!isCurrent(connection.node(), handshake)) {
                 return; // the next attempt of the client learns the reason
             }
             greet(id, connection, greeting);
@@ -215,6 +208,26 @@ public final class SecureListener implements AutoCloseable {
         } finally {
             onLoss(id, connection);
         }
+    }
+
+    /**
+     * Compares a node with the list of trusted nodes again, because a client can delay its handshake. Ends the deadline of the handshake
+     * if the node is trusted.
+     *
+     * @param accepted as it was when TLS checked its key.
+     * @return false if the node has been removed or renamed since.
+     */
+    private boolean isCurrent(final TrustedNode accepted, final Handshake handshake) throws IOException {
+        final TrustedNodes trusted = keys.trusted();
+        final TrustedNode node = trusted.find(accepted.id());
+        if (node == null) { // a stranger keeps its short deadline
+            return clientLimits != null && accepted.permissions().isEmpty() && !trusted.isRefused(accepted.id());
+        }
+        handshakes.remove(handshake);
+        if (clientLimits == null || !node.permissions().isEmpty()) { // anybody can become a guest of a network
+            handshakes.remember(handshake, node.name());
+        }
+        return node.name().equals(accepted.name());
     }
 
     private void recordNewKey(final SecureConnection connection) throws RefusedException {

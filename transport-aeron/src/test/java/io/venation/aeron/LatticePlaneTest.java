@@ -581,4 +581,15 @@ final class LatticePlaneTest {
                     .endsWith("Use ChannelKeys.sendTo"));
         }
     }
+
+    @Test
+    void shouldTakeOnlyLocalhostAndAddressesForLoopback() {
+        for (final String host : List.of("localhost", "127.0.0.1", "127.8.9.1", "::1", "[::1]")) {
+            assertTrue(ChannelKeys.isLoopback(host), host);
+        }
+        for (final String host :
+                List.of("", "0.0.0.0", "192.0.2.1", "ip6-localhost", "localhost.localdomain", "127.0.0.1.example")) {
+            assertFalse(ChannelKeys.isLoopback(host), host);
+        }
+    }
 }

@@ -144,8 +144,7 @@ final class AesGcmTest {
         System.setProperty(AesGcm.PROPERTY, "nettle");
         assertEquals(
                 "-Dvenation.cipher=nettle: must be jdk, or openssl or libgcrypt if that library is installed",
-                assertThrows(IllegalArgumentException.class, () -> AesGcm.of(key))
-                        .getMessage());
+                assertThrows(IllegalArgumentException.class, DatagramKeys::new).getMessage());
     }
 
     @AfterEach

@@ -92,12 +92,18 @@ class OpenHandshakesTest {
 
     @Test
     void shouldKeepTheConnectionOfAKnownAddressAmongStrangersOfManyAddresses() throws Exception {
-        handshakes.complete(handshakes.add(socket("192.0.2.1"), 0));
-        final List<Socket> trusted = add(1, "192.0.2.1", false);
+        for (final String address : List.of("192.0.2.9", "192.0.2.1")) {
+            final Handshake earlier = handshakes.add(socket(address), 0);
+            handshakes.remember(earlier, "site-a");
+            handshakes.remove(earlier);
+        }
+        final List<Socket> former = add(1, "192.0.2.9", false);
+        final List<Socket> trusted = add(4, "192.0.2.1", false);
         for (int i = 0; i < 1_000; i++) {
             add(1, "2001:db8:1:" + Integer.toHexString(i) + "::1", true);
         }
-        assertEquals(1, openCount(trusted));
+        assertEquals(4, openCount(trusted));
+        assertEquals(0, openCount(former));
         assertEquals(OpenHandshakes.LIMIT, handshakes.count());
     }
 }

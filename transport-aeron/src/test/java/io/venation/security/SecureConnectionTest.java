@@ -746,25 +746,45 @@ class SecureConnectionTest {
 
     @Test
     void shouldUseAnEarlySocket() throws Exception {
-        final EarlySocket early = new EarlySocket(new InetSocketAddress(HOST, listener.port()));
+        final EarlySocket early = new EarlySocket(new InetSocketAddress(HOST, listener.port()), this::nanoTime);
         awaitTrue(() -> listener.handshakeCount() == 1);
         connectAfter(early).awaitReady();
-        assertEquals(0, listener.handshakeCount());
+        awaitTrue(() -> listener.handshakeCount() == 0); // an unused connection would stay, because no time passes
     }
 
-    /** The user can take long to type a password. */
     @Test
-    void shouldConnectAgainIfTheListenerHasClosedTheEarlySocket() throws Exception {
-        final EarlySocket early = new EarlySocket(new InetSocketAddress(HOST, listener.port()));
+    void shouldReplaceAnOldEarlySocket() throws Exception {
+        final EarlySocket early = new EarlySocket(new InetSocketAddress(HOST, listener.port()), this::nanoTime);
         awaitTrue(() -> listener.handshakeCount() == 1);
-        skipFiveSeconds();
-        awaitTrue(() -> listener.handshakeCount() == 0);
+        skip(TimeUnit.SECONDS, 2);
         connectAfter(early).awaitReady();
+        assertTrue(early.socket().isClosed());
     }
 
     @Test
     void shouldConnectAgainIfTheEarlySocketHasFailed() throws Exception {
-        connectAfter(new EarlySocket(new InetSocketAddress(HOST, FreePort.find())))
+        connectAfter(new EarlySocket(new InetSocketAddress(HOST, FreePort.find()), this::nanoTime))
                 .awaitReady();
+    }
+
+    /** The node may still connect as a stranger, but not with its old permissions. */
+    @Test
+    void shouldRefuseAMemberThatIsRemovedDuringItsHandshake() throws Exception {
+        final TrustedNode member = new TrustedNode("member", keysA.key().id(), List.of(Permission.MEMBER), "");
+        keysB.changeTrusted(nodes -> nodes.without("site-a").with(member));
+        listener = SecureListener.open(
+                new InetSocketAddress(HOST, 0),
+                keysB,
+                _ -> new RecordedConnection(),
+                this::nanoTime,
+                _ -> SecureListener.CLIENT_LIMIT);
+        open.add(listener);
+        try (SSLSocket socket = socket(clientContext())) {
+            socket.startHandshake();
+            keysB.changeTrusted(nodes -> nodes.without("member"));
+            assertThrows(
+                    IOException.class, () -> new DataInputStream(greet(socket).getInputStream()).readByte());
+        }
+        connect(null).awaitReady();
     }
 }
