@@ -53,7 +53,7 @@ public enum SystemCipher {
 
     private static final int KNOWN_LENGTH = 16;
 
-    /** Between the datagrams of a line and those of loopback. */
+    /** Length of the timed message, between the MTU of a line and that of loopback. */
     private static final int TIMED_LENGTH = 8_192;
 
     private static final int TIMED_COUNT = 32;
@@ -100,7 +100,7 @@ public enum SystemCipher {
     }
 
     /**
-     * Returns the library that has encrypted a message in the shortest time. That depends on the processor and on the versions.
+     * Returns the library that was fastest in a measurement at the first use. That depends on the processor and on the versions.
      *
      * @return null if no library is available.
      */

@@ -96,7 +96,7 @@ public final class ChannelKeys {
         return publication;
     }
 
-    /** The parameter of the other direction would pass {@link #requireProtected}, but encrypt nothing. */
+    /** Refuses a channel with only the parameter of the other direction. It passes {@link #requireProtected}, but is not encrypted. */
     private static void requireDirection(
             final String channel, final String own, final String other, final String method) {
         final ChannelUri uri = ChannelUri.parse(channel);
@@ -140,7 +140,7 @@ public final class ChannelKeys {
     }
 
     /**
-     * Returns whether a host is on this machine, so that its connections need no keys. Of all names, only {@code localhost} counts. The
+     * Returns whether a host is {@code localhost} or an IP address of loopback. Other names do not count, because the
      * name service could give a loopback address now, and that of a stranger for the next connection.
      *
      * @param host a name or an IP address.

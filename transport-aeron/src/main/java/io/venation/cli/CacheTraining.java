@@ -43,8 +43,8 @@ final class CacheTraining {
     /**
      * Prints the help, and hashes a file. With a second directory, does the work of a network instead: signs data, exchanges
      * messages between three nodes, changes a ledger, copies a store, and sends the first directory from this process to itself, with the encryption
-     * and the small datagrams of a long line. Without native AES, the JVM needs a profile of AES-GCM: otherwise it takes most of the
-     * processor time of the first seconds of a transfer. Then it ends the JVM.
+     * and the small datagrams of a long line. Without OpenSSL and libgcrypt, the JVM needs a profile of AES-GCM: otherwise it takes
+     * most of the processor time of the first seconds of a transfer. Then it ends the JVM.
      *
      * @param args a directory of 20 MB with a file {@code build}, and perhaps one that does not exist.
      * @throws IOException if the directory cannot be written.

@@ -116,7 +116,7 @@ final class NetworkOption {
         return keys(address, danger, false);
     }
 
-    /** Does the same for a command that will {@link #connect} at once. If the listener is on another machine, TCP starts now. */
+    /** Returns the keys, as {@link #keys} does. Outside loopback, also opens the TCP connection for {@link #connect}. */
     KeyDirectory clientKeys(final HostPort address, final String danger) throws IOException {
         return keys(address, danger, true);
     }

@@ -93,7 +93,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
     private static final String CONSENSUS = "consensus";
     /** System property of {@code venation try}: this node lies to the other members while a file with this name exists. */
     private static final String LIE = "io.venation.lie";
-    /** Time between two turns while the node connects to a cluster, or while commands wait. No signal tells it to send them again. */
+    /** Time between two turns while the node connects to a cluster, or while commands wait. No signal triggers the retry of a refused one. */
     private static final long BUSY_MS = 5;
 
     private static final long IDLE_MS = 100;

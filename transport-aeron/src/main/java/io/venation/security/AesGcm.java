@@ -15,14 +15,14 @@ sealed interface AesGcm permits JdkAesGcm, SystemAesGcm {
     /**
      * Returns the library that {@link #of} uses, or null for the JDK's provider.
      *
-     * @throws IllegalArgumentException if the {@link #PROPERTY} names a library that this system lacks.
+     * @throws IllegalArgumentException if the {@link #PROPERTY} is unknown, or names a library that is not available.
      */
     static SystemCipher library() {
         final String name = System.getProperty(PROPERTY);
         if (name == null) {
             return SystemCipher.fastest();
         }
-        if (name.equals("jdk")) {
+        if (name.equalsIgnoreCase("jdk")) {
             return null;
         }
         for (final SystemCipher library : SystemCipher.values()) {
@@ -31,7 +31,14 @@ sealed interface AesGcm permits JdkAesGcm, SystemAesGcm {
             }
         }
         throw new IllegalArgumentException(
-                "-D" + PROPERTY + "=" + name + ": must be jdk, or openssl or libgcrypt if that library is installed");
+                "-D" + PROPERTY + "=" + name + ": must be jdk, or openssl or libgcrypt if that library and the native kernels are installed");
+    }
+
+    /** Reports a wrong {@link #PROPERTY} to the caller. Otherwise only the threads of the connections would fail. */
+    static void checkProperty() {
+        if (System.getProperty(PROPERTY) != null) {
+            library();
+        }
     }
 
     /** Returns an implementation for a key of 32 bytes. All write the same bytes. */

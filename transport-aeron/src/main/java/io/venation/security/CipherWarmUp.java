@@ -21,6 +21,7 @@ public final class CipherWarmUp {
 
     /** Starts a thread that encrypts and decrypts some datagrams in memory, once in each process. Any thread. */
     public static void start() {
+        AesGcm.checkProperty();
         if (!IS_STARTED.getAndSet(true)) {
             Thread.ofPlatform().daemon().name("venation-warm-up").start(CipherWarmUp::run);
         }

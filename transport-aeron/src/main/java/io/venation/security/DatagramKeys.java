@@ -45,9 +45,7 @@ public final class DatagramKeys {
     }
 
     private DatagramKeys(final long keyLifeNs, final boolean isForNodes) {
-        if (System.getProperty(AesGcm.PROPERTY) != null) {
-            AesGcm.library(); // reports a wrong value now, and not in each handshake
-        }
+AesGcm.checkProperty();
         this.keyLifeNs = keyLifeNs;
         this.isForNodes = isForNodes;
     }

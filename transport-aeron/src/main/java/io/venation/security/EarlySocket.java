@@ -27,7 +27,7 @@ public final class EarlySocket {
      * Starts to connect, and returns at once.
      *
      * @param address of the listener, resolved.
-     * @param clock   as for the client.
+     * @param clock   of the client. It measures the age of the socket.
      */
     public EarlySocket(final InetSocketAddress address, final NanoClock clock) {
         startNs = clock.nanoTime();

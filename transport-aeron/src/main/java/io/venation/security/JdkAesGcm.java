@@ -11,7 +11,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts with the JDK's provider, on systems without OpenSSL. It copies each datagram into an array, because the JDK is faster
+ * Encrypts with the JDK's provider, on systems without OpenSSL and libgcrypt. It copies each datagram into an array, because the JDK is faster
  * there than in a direct buffer. The JDK allocates about 900 bytes for each datagram.
  */
 final class JdkAesGcm implements AesGcm {

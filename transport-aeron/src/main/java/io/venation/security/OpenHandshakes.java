@@ -15,14 +15,14 @@ import org.agrona.collections.Long2LongCounterMap;
 /**
  * Limits the connections whose other end has not proved that it is a trusted node. At the limit, the address with the most
  * connections loses one: the oldest that has sent nothing, or else its oldest. So many clients behind one address can connect at the
- * same time. The last address of a trusted node may have a few more, so strangers with many addresses cannot lock it out.
+ * same time. The last address of a trusted node has an allowance, so strangers with many addresses cannot lock it out.
  * Thread-safe.
  */
 final class OpenHandshakes {
     static final int LIMIT = 64;
     static final long LIFE_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** So many connections from the last address of a trusted node do not count against that address. */
+    /** Number of connections that do not count against the last address of a trusted node. */
     private static final int KNOWN_ALLOWANCE = 4;
 
     /** An open handshake. */

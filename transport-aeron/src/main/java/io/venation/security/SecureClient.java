@@ -149,7 +149,7 @@ public final class SecureClient implements AutoCloseable {
      *
      * @param host         name or address of the listener.
      * @param port         of the listener.
-     * @param early        to the same listener, for the first attempt; or null.
+     * @param early        a TCP connection to the listener for the first attempt, or null.
      * @param expectedNode name of the only trusted node to accept, or null for all.
      * @param keys         contains the key of this node and the trusted nodes.
      * @param handler      receives the keys, or the reason if no connection is possible.

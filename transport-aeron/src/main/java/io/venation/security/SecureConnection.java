@@ -127,10 +127,7 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
         return parameters;
     }
 
-    /**
-     * Starts a thread in which the JDK and BouncyCastle compute the tables for the first handshake of a process. That takes about as
-     * long as a round trip between two sites, and a client has to wait for two of them. Later calls do nothing.
-     */
+    /** Prepares TLS and Ed25519 in the background, while the first client of a process waits for the network. Later calls do nothing. */
     static void prepare() {
         if (!IS_PREPARED.getAndSet(true)) {
             Thread.ofPlatform().daemon().name("tls-prepare").start(SecureConnection::computeTables);

@@ -196,7 +196,7 @@ public final class SecureListener implements AutoCloseable {
                 greeting.clientId());
         try {
             recordNewKey(connection);
-            if (!isCurrent(connection.node(), handshake)) {
+            if (!admit(connection.node(), handshake)) {
                 return; // the next attempt of the client learns the reason
             }
             greet(id, connection, greeting);
@@ -215,19 +215,20 @@ public final class SecureListener implements AutoCloseable {
      * if the node is trusted.
      *
      * @param accepted as it was when TLS checked its key.
-     * @return false if the node has been removed or renamed since.
+     * @return false if the node has since been removed or renamed, or has lost a permission.
      */
-    private boolean isCurrent(final TrustedNode accepted, final Handshake handshake) throws IOException {
+    private boolean admit(final TrustedNode accepted, final Handshake handshake) throws IOException {
         final TrustedNodes trusted = keys.trusted();
         final TrustedNode node = trusted.find(accepted.id());
         if (node == null) { // a stranger keeps its short deadline
             return clientLimits != null && accepted.permissions().isEmpty() && !trusted.isRefused(accepted.id());
         }
         handshakes.remove(handshake);
-        if (clientLimits == null || !node.permissions().isEmpty()) { // anybody can become a guest of a network
+        final boolean isOwn = node.id().equals(keys.currentKey().id());
+        if (clientLimits == null || isOwn || !node.permissions().isEmpty()) { // anybody can become a guest of a network
             handshakes.remember(handshake, node.name());
         }
-        return node.name().equals(accepted.name());
+        return node.name().equals(accepted.name()) && node.permissions().containsAll(accepted.permissions());
     }
 
     private void recordNewKey(final SecureConnection connection) throws RefusedException {
@@ -257,6 +258,13 @@ public final class SecureListener implements AutoCloseable {
     private synchronized KeyNumbers connect(final ClientId id, final SecureConnection connection) throws IOException {
         if (isClosed) {
             throw new IOException("closed");
+        }
+        final Client earlier = clients.get(id);
+        if (clientLimits != null
+                && earlier != null
+                && !connection.node().permissions().containsAll(earlier.connection.node().permissions())) {
+            earlier.connection.drop(); // its handler still has the old permissions
+            onEnd(id, earlier.connection, id.node + " has lost a permission", true);
         }
         final int limit = clientLimits == null ? CLIENT_LIMIT : clientLimits.applyAsInt(connection.node());
         if (!clients.containsKey(id)

@@ -76,7 +76,7 @@ final class NodeConnection implements ConnectionHandler {
         return earlyRequests;
     }
 
-    /** Sends a message over TLS that the other process does not depend on. Returns at once. */
+    /** Sends an optional message over TLS in the background. */
     void trySend(final byte[] message) {
         final MessageOutput current = output;
         Thread.ofPlatform().daemon().name("tls-request").start(() -> {

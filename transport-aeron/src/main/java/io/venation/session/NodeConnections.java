@@ -75,7 +75,7 @@ public final class NodeConnections implements AutoCloseable {
      * Both take long, so they run at the same time.
      *
      * @param endpoint of the first session.
-     * @param early    to its listener, or null.
+     * @param early    a TCP connection to its listener, or null.
      * @param keys     contains the key of this node and the trusted nodes. Changes take effect within seconds.
      * @param clock    measures all deadlines.
      * @return the connections.

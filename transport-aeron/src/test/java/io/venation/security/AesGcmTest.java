@@ -143,7 +143,7 @@ final class AesGcmTest {
     void shouldRefuseAnUnknownLibrary() {
         System.setProperty(AesGcm.PROPERTY, "nettle");
         assertEquals(
-                "-Dvenation.cipher=nettle: must be jdk, or openssl or libgcrypt if that library is installed",
+                "-Dvenation.cipher=nettle: must be jdk, or openssl or libgcrypt if that library and the native kernels are installed",
                 assertThrows(IllegalArgumentException.class, DatagramKeys::new).getMessage());
     }
 

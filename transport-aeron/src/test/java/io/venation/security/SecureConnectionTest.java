@@ -787,4 +787,29 @@ class SecureConnectionTest {
         }
         connect(null).awaitReady();
     }
+
+    /** A member without a name of its own has the same name as a stranger with its key. */
+    @Test
+    void shouldGiveAFormerMemberANewHandler() throws Exception {
+        final TrustedNode member = TrustedNode.unnamed(keysA.key().id(), List.of(Permission.MEMBER), "");
+        keysB.changeTrusted(nodes -> nodes.without("site-a").with(member));
+        final BlockingQueue<TrustedNode> handled = new LinkedBlockingQueue<>();
+        listener = SecureListener.open(
+                new InetSocketAddress(HOST, 0),
+                keysB,
+                node -> {
+                    handled.add(node);
+                    return new RecordedConnection();
+                },
+                this::nanoTime,
+                _ -> SecureListener.CLIENT_LIMIT);
+        open.add(listener);
+        for (final List<Permission> permissions : List.of(member.permissions(), List.<Permission>of())) {
+            try (SSLSocket socket = greet(socket(clientContext()))) {
+                new DataInputStream(socket.getInputStream()).readByte();
+                assertEquals(permissions, handled.remove().permissions());
+            }
+            keysB.changeTrusted(nodes -> permissions.isEmpty() ? nodes : nodes.without(member.name()));
+        }
+    }
 }

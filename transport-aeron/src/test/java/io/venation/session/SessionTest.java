@@ -402,7 +402,7 @@ class SessionTest {
         final Recorder server = served.getFirst();
         assertFalse(server.hasEnded || server.session.hasHandshake());
         Turns.until(() -> server.hasEnded, agent(client), serverAgent);
-        assertEquals("the handshake differs from its copy", server.failure.getMessage());
+        assertEquals("the request differs from its copy on the TLS connection", server.failure.getMessage());
         client.session.close();
     }
 }
