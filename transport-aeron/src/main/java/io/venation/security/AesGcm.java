@@ -30,8 +30,8 @@ sealed interface AesGcm permits JdkAesGcm, SystemAesGcm {
                 return library;
             }
         }
-        throw new IllegalArgumentException(
-                "-D" + PROPERTY + "=" + name + ": must be jdk, or openssl or libgcrypt if that library and the native kernels are installed");
+        throw new IllegalArgumentException("-D" + PROPERTY + "=" + name
+                + ": must be jdk, or openssl or libgcrypt if that library and the native kernels are installed");
     }
 
     /** Reports a wrong {@link #PROPERTY} to the caller. Otherwise only the threads of the connections would fail. */

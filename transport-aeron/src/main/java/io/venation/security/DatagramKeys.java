@@ -45,7 +45,7 @@ public final class DatagramKeys {
     }
 
     private DatagramKeys(final long keyLifeNs, final boolean isForNodes) {
-AesGcm.checkProperty();
+        AesGcm.checkProperty();
         this.keyLifeNs = keyLifeNs;
         this.isForNodes = isForNodes;
     }

@@ -36,6 +36,7 @@ public final class EarlySocket {
             return null;
         });
         Thread.ofPlatform().daemon().name("tcp-connect").start(connecting);
+        SecureConnection.prepare();
     }
 
     /** Returns this object. If it is too old, for example after a prompt for a password, closes the socket and returns null. */

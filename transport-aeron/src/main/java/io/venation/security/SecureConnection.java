@@ -37,7 +37,7 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
  * other methods.
  */
 final class SecureConnection implements ConnectionKeys, MessageOutput {
-    private static final String PROTOCOL = "venation/1";
+    static final String PROTOCOL = "venation/1";
     private static final String EXPORT_LABEL = "EXPORTER-venation-datagrams";
     private static final byte EXPORT_VERSION = 1;
     private static final int SECRET_LENGTH = 32;

@@ -5,10 +5,13 @@ import io.venation.security.ConnectionInput.RefusedException;
 import io.venation.security.OpenHandshakes.Handshake;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,11 +34,17 @@ public final class SecureListener implements AutoCloseable {
     /** The media driver gives up a silent peer after the same time. */
     static final long ABSENCE_NS = TimeUnit.SECONDS.toNanos(60);
 
-    /** Length of the first bytes of a client: the header of a TLS record, and the type of its message. */
-    private static final int HELLO_LENGTH = 6;
+    /** A TLS record begins with its type, its version, and its length as a big-endian uint16. */
+    private static final int RECORD_HEADER_LENGTH = 5;
 
+    private static final int RECORD_LIMIT = 16_384;
     private static final byte HANDSHAKE_RECORD = 22;
-    private static final byte CLIENT_HELLO = 1;
+
+    /** If connections arrive at shorter intervals, the listener accepts them in batches. That saves most switches of threads. */
+    private static final long BATCH_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** An accept that takes longer has waited, so no other connection is in the queue. */
+    private static final long WAITED_NS = TimeUnit.MICROSECONDS.toNanos(200);
 
     /** The last datagrams of a client can arrive this long after the end of its connection. They may report a failure. */
     static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -141,9 +150,14 @@ public final class SecureListener implements AutoCloseable {
     private void accept() {
         while (!isClosed) {
             try {
+                final long startNs = System.nanoTime();
                 final Socket socket = server.accept();
+                final long waitedNs = System.nanoTime() - startNs;
                 final Handshake handshake = handshakes.add(socket, clock.nanoTime());
                 Thread.startVirtualThread(() -> serve(socket, handshake));
+                if (waitedNs > WAITED_NS && waitedNs < BATCH_NS) {
+                    LockSupport.parkNanos(BATCH_NS);
+                }
             } catch (final IOException e) {
                 LockSupport.parkNanos(INTERVAL_NS); // too many open files; or closed
             }
@@ -153,8 +167,8 @@ public final class SecureListener implements AutoCloseable {
 
     private void serve(final Socket socket, final Handshake handshake) {
         try (socket) {
-            final byte[] start = socket.getInputStream().readNBytes(HELLO_LENGTH);
-            if (isHello(start)) { // silence and garbage cost no memory for TLS
+            final byte[] start = readHello(socket.getInputStream());
+            if (start != null) { // silence and garbage cost no memory for TLS
                 socket.setTcpNoDelay(true);
                 handshake.isActive(true);
                 final PeerCheck peer = new PeerCheck(keys.trusted(), null, clientLimits != null);
@@ -178,8 +192,23 @@ public final class SecureListener implements AutoCloseable {
         }
     }
 
-    private static boolean isHello(final byte[] start) {
-        return start.length == HELLO_LENGTH && start[0] == HANDSHAKE_RECORD && start[HELLO_LENGTH - 1] == CLIENT_HELLO;
+    /** Reads the first TLS record. Returns null if it is no handshake, or does not name this protocol. */
+    private static byte[] readHello(final InputStream input) throws IOException {
+        final byte[] header = input.readNBytes(RECORD_HEADER_LENGTH);
+        if (header.length < RECORD_HEADER_LENGTH || header[0] != HANDSHAKE_RECORD) {
+            return null;
+        }
+        final int length = Short.toUnsignedInt(ByteBuffer.wrap(header).getShort(RECORD_HEADER_LENGTH - Short.BYTES));
+        if (length > RECORD_LIMIT) {
+            return null;
+        }
+        final byte[] body = input.readNBytes(length);
+        return new String(body, StandardCharsets.ISO_8859_1).contains(SecureConnection.PROTOCOL)
+                ? ByteBuffer.allocate(header.length + body.length)
+                        .put(header)
+                        .put(body)
+                        .array()
+                : null;
     }
 
     /** Waits until a refused client has read the reason. The system may discard it if this end closes first. */
@@ -262,7 +291,10 @@ public final class SecureListener implements AutoCloseable {
         final Client earlier = clients.get(id);
         if (clientLimits != null
                 && earlier != null
-                && !connection.node().permissions().containsAll(earlier.connection.node().permissions())) {
+                && !connection
+                        .node()
+                        .permissions()
+                        .containsAll(earlier.connection.node().permissions())) {
             earlier.connection.drop(); // its handler still has the old permissions
             onEnd(id, earlier.connection, id.node + " has lost a permission", true);
         }

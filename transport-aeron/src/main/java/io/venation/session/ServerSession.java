@@ -100,7 +100,8 @@ final class ServerSession extends Session {
         if (chosenVersion == 0) {
             openStreams(request);
         } else if (request.sessionId() != sessionId) {
-            throw new SessionException(FailureCode.PROTOCOL_VIOLATION, "the request differs from its copy on the TLS connection");
+            throw new SessionException(
+                    FailureCode.PROTOCOL_VIOLATION, "the request differs from its copy on the TLS connection");
         }
         version = chosenVersion;
         progressed();

@@ -20,6 +20,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -645,7 +647,10 @@ class SecureConnectionTest {
             final byte[] garbage = new byte[1 + random.nextInt(2_000)];
             random.nextBytes(garbage);
             if (i % 2 == 0) {
-                garbage[0] = 22; // a TLS handshake
+                final byte[] start =
+                        ("\026\003\003\000\100\001" + SecureConnection.PROTOCOL).getBytes(StandardCharsets.US_ASCII);
+                System.arraycopy(
+                        start, 0, garbage, 0, Math.min(start.length, garbage.length)); // reaches the TLS library
             }
             try (Socket stranger = new Socket(HOST, listener.port())) {
                 stranger.getOutputStream().write(garbage);
@@ -664,7 +669,7 @@ class SecureConnectionTest {
         final SSLContext context = SSLContext.getInstance("TLSv1.3");
         final PeerCheck check = new PeerCheck(keysA.trusted(), null, false);
         context.init(null, new TrustManager[] {check}, null);
-        try (SSLSocket stranger = (SSLSocket) context.getSocketFactory().createSocket(HOST, listener.port())) {
+        try (SSLSocket stranger = socket(context)) {
             stranger.startHandshake();
             assertThrows(SSLException.class, () -> stranger.getInputStream().read());
         }
@@ -811,5 +816,17 @@ class SecureConnectionTest {
             }
             keysB.changeTrusted(nodes -> permissions.isEmpty() ? nodes : nodes.without(member.name()));
         }
+    }
+
+    /** TLS would answer with an alert, or with a signature. */
+    @Test
+    void shouldCloseAHandshakeOfAnotherProtocolWithoutAnAnswer() throws Exception {
+        final SSLEngine engine = clientContext().createSSLEngine();
+        engine.setUseClientMode(true);
+        final ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+        engine.wrap(ByteBuffer.allocate(0), hello);
+        final Socket stranger = new Socket(HOST, listener.port());
+        stranger.getOutputStream().write(hello.array(), 0, hello.position());
+        assertTrue(isClosed(stranger));
     }
 }
