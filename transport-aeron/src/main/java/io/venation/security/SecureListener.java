@@ -8,10 +8,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedSelectorException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +34,9 @@ import org.agrona.concurrent.NanoClock;
 public final class SecureListener implements AutoCloseable {
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    /** The selector releases closed connections only when it wakes. */
+    private static final long SELECT_MS = 1_000;
+
     private static final int BACKLOG = 1_024;
 
     /** The media driver gives up a silent peer after the same time. */
@@ -39,12 +47,6 @@ public final class SecureListener implements AutoCloseable {
 
     private static final int RECORD_LIMIT = 16_384;
     private static final byte HANDSHAKE_RECORD = 22;
-
-    /** If connections arrive at shorter intervals, the listener accepts them in batches. That saves most switches of threads. */
-    private static final long BATCH_NS = TimeUnit.MILLISECONDS.toNanos(5);
-
-    /** An accept that takes longer has waited, so no other connection is in the queue. */
-    private static final long WAITED_NS = TimeUnit.MICROSECONDS.toNanos(200);
 
     /** The last datagrams of a client can arrive this long after the end of its connection. They may report a failure. */
     static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -67,7 +69,8 @@ public final class SecureListener implements AutoCloseable {
         }
     }
 
-    private final ServerSocket server;
+    private final ServerSocketChannel server;
+    private final Selector selector;
     private final KeyDirectory keys;
     private final Function<TrustedNode, ConnectionHandler> handlers;
     private final NanoClock clock;
@@ -79,12 +82,14 @@ public final class SecureListener implements AutoCloseable {
     private volatile boolean isClosed;
 
     private SecureListener(
-            final ServerSocket server,
+            final ServerSocketChannel server,
+            final Selector selector,
             final KeyDirectory keys,
             final Function<TrustedNode, ConnectionHandler> handlers,
             final NanoClock clock,
             final ToIntFunction<TrustedNode> clientLimits) {
         this.server = server;
+        this.selector = selector;
         this.keys = keys;
         this.handlers = handlers;
         this.clock = clock;
@@ -129,44 +134,59 @@ public final class SecureListener implements AutoCloseable {
             final ToIntFunction<TrustedNode> clientLimits)
             throws IOException {
         keys.key();
-        final ServerSocket server = new ServerSocket();
+        final Selector selector = Selector.open();
+        ServerSocketChannel server = null;
         try {
-            server.bind(address, BACKLOG);
+            server = ServerSocketChannel.open();
+            server.socket().bind(address, BACKLOG);
+            server.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
         } catch (final IOException e) {
-            server.close();
+            CloseHelper.quietCloseAll(server, selector);
             throw new IOException(
                     "cannot listen at TCP port " + address.getPort() + ": " + e.getMessage()
                             + ". Find the process that uses the port: ss -ltnp 'sport = :" + address.getPort() + "'",
                     e);
         }
-        final SecureListener listener = new SecureListener(server, keys, handlers, clock, clientLimits);
-        // JDK 25 can forget to wake a virtual thread that accepts, if many other sockets are closed at the same time
+        final SecureListener listener = new SecureListener(server, selector, keys, handlers, clock, clientLimits);
         Thread.ofPlatform().daemon().name("tls-accept").start(listener::accept);
         // Strangers can keep the carriers of virtual threads busy, and this thread ends their connections.
         Thread.ofPlatform().daemon().name("tls-timer").start(listener::watch);
         return listener;
     }
 
+    /** Accepts connections until the listener is closed. A connection gets a thread only when it has sent something. */
     private void accept() {
+        final List<SelectionKey> ready = new ArrayList<>();
         while (!isClosed) {
             try {
-                final long startNs = System.nanoTime();
-                final Socket socket = server.accept();
-                final long waitedNs = System.nanoTime() - startNs;
-                final Handshake handshake = handshakes.add(socket, clock.nanoTime());
-                Thread.startVirtualThread(() -> serve(socket, handshake));
-                if (waitedNs > WAITED_NS && waitedNs < BATCH_NS) {
-                    LockSupport.parkNanos(BATCH_NS);
+                selector.select(ready::add, SELECT_MS);
+                for (final SelectionKey key : ready) {
+                    if (key.attachment() instanceof final Handshake handshake) {
+                        key.cancel();
+                        Thread.startVirtualThread(() -> serve((SocketChannel) key.channel(), handshake));
+                    } else {
+                        acceptNext();
+                    }
                 }
-            } catch (final IOException e) {
+            } catch (final IOException | ClosedSelectorException e) {
                 LockSupport.parkNanos(INTERVAL_NS); // too many open files; or closed
             }
+            ready.clear();
         }
         handshakes.closeOld(clock.nanoTime() + OpenHandshakes.LIFE_NS);
     }
 
-    private void serve(final Socket socket, final Handshake handshake) {
-        try (socket) {
+    private void acceptNext() throws IOException {
+        final SocketChannel channel = server.accept();
+        if (channel != null) {
+            final Handshake handshake = handshakes.add(channel.socket(), clock.nanoTime());
+            channel.configureBlocking(false).register(selector, SelectionKey.OP_READ, handshake);
+        }
+    }
+
+    private void serve(final SocketChannel channel, final Handshake handshake) {
+        try (Socket socket = channel.socket()) {
+            channel.configureBlocking(true);
             final byte[] start = readHello(socket.getInputStream());
             if (start != null) { // silence and garbage cost no memory for TLS
                 socket.setTcpNoDelay(true);
@@ -372,7 +392,7 @@ public final class SecureListener implements AutoCloseable {
 
     /** Returns the TCP port. */
     public int port() {
-        return server.getLocalPort();
+        return server.socket().getLocalPort();
     }
 
     /** Returns the number of connections whose other end has not proved that it is a trusted node. */
@@ -384,7 +404,7 @@ public final class SecureListener implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
-        CloseHelper.quietClose(server);
+        CloseHelper.quietCloseAll(server, selector);
         for (final Client client : clients.values()) {
             client.connection.drop();
             client.handler.onEnd(null, false);
