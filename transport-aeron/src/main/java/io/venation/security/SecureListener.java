@@ -160,13 +160,15 @@ public final class SecureListener implements AutoCloseable {
         while (!isClosed) {
             try {
                 selector.select(ready::add, SELECT_MS);
-                for (final SelectionKey key : ready) {
-                    if (key.attachment() instanceof final Handshake handshake) {
-                        key.cancel();
-                        Thread.startVirtualThread(() -> serve((SocketChannel) key.channel(), handshake));
-                    } else {
-                        acceptNext();
-                    }
+                final boolean canAccept = ready.removeIf(key -> key.channel() == server);
+                if (!ready.isEmpty()) {
+                    ready.forEach(SelectionKey::cancel);
+                    selector.selectNow(_ -> {}); // releases the channels; later, that could wait for their readers
+                    ready.forEach(key -> Thread.startVirtualThread(
+                            () -> serve((SocketChannel) key.channel(), (Handshake) key.attachment())));
+                }
+                if (canAccept) {
+                    acceptNext(); // last, because it fails if too many files are open
                 }
             } catch (final IOException | ClosedSelectorException e) {
                 LockSupport.parkNanos(INTERVAL_NS); // too many open files; or closed
