@@ -21,6 +21,7 @@ import io.venation.aeron.FreePort;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerState;
 import io.venation.ledger.OrderedMap;
+import io.venation.ledger.OtherStateException;
 import io.venation.ledger.Outcome;
 import io.venation.ledger.StateMachine;
 import io.venation.receipt.Digest;
@@ -467,7 +468,7 @@ final class ClusterLedgerTest {
 
     /**
      * A planted bug: the test resets the marker that keeps such a member out. This member and one that was behind then elect a leader, which
-     * lacks an answered command.
+     * lacks an answered command. If the wiped member still knows a certified state with that command, the members notice the loss and stop.
      */
     @Test
     void shouldLoseACommandIfAWipedMemberKeepsItsNumber() throws Exception {
@@ -495,7 +496,13 @@ final class ClusterLedgerTest {
 
         final VenationNode again = launch("b", ports[0], null);
         launch("c", ports[1], null);
-        put(again, "one", false); // only if the map does not contain the key
+        final CompletableFuture<Outcome> outcome = submit(again, "one", false);
+        while (!outcome.isDone() && errors.stream().noneMatch(OtherStateException.class::isInstance)) {
+            Thread.sleep(5);
+        }
+        if (outcome.isDone()) {
+            assertArrayEquals(DONE, outcome.join().result()); // only if the map does not contain the key
+        }
         nodes.forEach(VenationNode::close);
         errors.clear();
     }
