@@ -163,7 +163,8 @@ public final class SecureListener implements AutoCloseable {
                 final boolean canAccept = ready.removeIf(key -> key.channel() == server);
                 if (!ready.isEmpty()) {
                     ready.forEach(SelectionKey::cancel);
-                    selector.selectNow(_ -> {}); // releases the channels; later, that could wait for their readers
+                    // Remove the keys before a thread reads. Otherwise the selector could wait for that thread.
+                    selector.selectNow(_ -> {});
                     ready.forEach(key -> Thread.startVirtualThread(
                             () -> serve((SocketChannel) key.channel(), (Handshake) key.attachment())));
                 }

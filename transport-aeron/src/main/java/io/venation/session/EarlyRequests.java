@@ -18,7 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>Format: the SBE message, then the Aeron session of the control stream as an int32. Thread-safe.
  */
 final class EarlyRequests {
-    /** Most copies. Unused ones accumulate, so {@link #add} discards all at this limit. */
+    /** Largest number of copies. Unused ones accumulate, so {@link #add} discards all at this limit. */
     static final int LIMIT = 64;
 
     private static final int HEADER_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH;
