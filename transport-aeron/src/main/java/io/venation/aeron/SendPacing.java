@@ -86,6 +86,9 @@ final class SendPacing implements SendChannelEndpointSupplier, FlowControlSuppli
     @Override
     public FlowControl newInstance(final UdpChannel channel, final int streamId, final long registrationId) {
         final Supplier<DatagramPeer> peer = ChannelKeys.peer(channel, keys, nodes);
+        if (nodes != null && channel.isMultiDestination()) {
+            return new GroupFlow();
+        }
         if (channel.isMulticast() || channel.isMultiDestination()) {
             return multicast.newInstance(channel, streamId, registrationId);
         }
