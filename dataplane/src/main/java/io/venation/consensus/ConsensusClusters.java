@@ -333,6 +333,11 @@ public final class ConsensusClusters implements Clusters, Protocol {
     }
 
     @Override
+    public Digest receiptSender(final Epoch epoch) {
+        return hasOtherClusters(epoch) ? others.receiptSender(epoch) : null;
+    }
+
+    @Override
     public void send(final Digest node, final CommitReceipt receipt) {
         if (node.equals(host.self())) {
             host.after(0, () -> ledger.get().onReceipt(receipt)); // not inside of a call from the ledger

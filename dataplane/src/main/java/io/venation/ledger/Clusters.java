@@ -96,6 +96,16 @@ public interface Clusters {
     boolean isLeader(Epoch epoch);
 
     /**
+     * Returns the only member that sends receipts, as far as the member of this node knows.
+     *
+     * @param epoch of which this node is a member.
+     * @return the leader; null if it is unknown, or if all members send receipts.
+     */
+    default Digest receiptSender(final Epoch epoch) {
+        return null;
+    }
+
+    /**
      * Sends a receipt to the node that has submitted the command. It can be lost.
      *
      * @param node    to call {@link LedgerNode#onReceipt}.

@@ -107,7 +107,12 @@ final class EpochPlans {
 
     /** Returns whether the last attempt can still give the ledger to the members of another epoch. */
     boolean isPlanned(final Epoch next, final long timeMs) {
-        return candidate != null && EpochHistory.hasSameMembers(candidate, next) && timeMs - plannedMs < ATTEMPT_MS;
+        return isRecent(timeMs) && EpochHistory.hasSameMembers(candidate, next);
+    }
+
+    /** Returns whether there is an attempt that can still succeed at a time in ms. */
+    boolean isRecent(final long timeMs) {
+        return candidate != null && timeMs - plannedMs < ATTEMPT_MS;
     }
 
     /** Returns whether members can end the epoch now. */

@@ -91,12 +91,16 @@ final class LedgerMember {
         if (state == signed || state == null) {
             return;
         }
+        // All members make the same choice, so that the followers receive the votes of a majority for the same state.
+        final boolean isForAll = signed == null
+                || machine.isClosed()
+                || state.logTimeMs() / LedgerProtocol.SHARE_MS != signed.logTimeMs() / LedgerProtocol.SHARE_MS;
         signed = state;
         if (machine.proof() != null) {
             protocol.add(machine.proof());
         }
         if (state.isAfter(protocol.state())) {
-            clusters.force(() -> protocol.sign(state));
+            clusters.force(() -> protocol.sign(state, isForAll ? null : clusters.receiptSender(epoch)));
         }
         certify();
         states.update();

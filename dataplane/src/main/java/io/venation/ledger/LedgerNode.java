@@ -356,13 +356,14 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         }
     }
 
-    /** Orders the first command of a new epoch, until the epoch has signed a state. */
+    /** Orders the first command of a new epoch, until the epoch has signed a state. A node with commands does not wait for the members. */
     private void begin() {
         final EpochHistory history = protocol.history();
         final Epoch latest = history.latest();
         final boolean hasBegun = protocol.state() != null && protocol.state().epoch() == latest.number()
                 || nextEpoch.after(latest) != null; // its members plan the next one
-        if (latest.number() > 1 && !hasBegun && latest.members().contains(host.self())) {
+        final boolean isWaiting = latest.trust() == Epoch.Trust.MEMBERS && client.waitingCount() > 0;
+        if (latest.number() > 1 && !hasBegun && (isWaiting || latest.members().contains(host.self()))) {
             offer(latest, new LogCommand.Start(history.proofs().getLast()));
         }
     }
@@ -799,6 +800,8 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
                 () -> { // not inside of a call from a member
                     startMembers();
                     begin();
+                    client.reconnect(); // the members refuse commands that arrive before the first one
+                    sendCommands();
                 });
     }
 

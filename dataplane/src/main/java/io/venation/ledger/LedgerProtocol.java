@@ -36,6 +36,9 @@ import java.util.function.Supplier;
  * check the other recovery. So it reads the history of the sender too, and continues with it if that history rejects its own recovery.
  */
 public final class LedgerProtocol implements Protocol {
+    /** If the members sign states more often, a follower learns only one certified state in this time, and the last one. */
+    static final long SHARE_MS = 50;
+
     private static final long REPEAT_MS = 1_000;
     /** A node forwards new states about once a second. */
     private static final long ANNOUNCE_NS = TimeUnit.MILLISECONDS.toNanos(900);
@@ -297,6 +300,16 @@ public final class LedgerProtocol implements Protocol {
      * @param state of its {@link ReplicatedStateMachine}. All its frames are durable.
      */
     public void sign(final LedgerState state) {
+        sign(state, null);
+    }
+
+    /**
+     * Does the same for a state that only the leader needs at once, for its receipts. This saves two thirds of the messages and of the
+     * checks. The other members receive the vote after {@link #SHARE_MS}, unless this member has signed a later state.
+     *
+     * @param leader of the epoch; null if all members need the vote.
+     */
+    void sign(final LedgerState state, final Digest leader) {
         host.signer().sign(state.statement(history.network()), signature -> {
             if (history.signers(state) == null) {
                 return; // a recovery has ended the epoch
@@ -305,7 +318,16 @@ public final class LedgerProtocol implements Protocol {
             if (own == null || state.isAfter(own.state())) { // a later signature can be ready first
                 own = vote;
             }
-            send(vote);
+            if (leader == null) {
+                send(vote);
+            } else {
+                host.send(leader, vote);
+                host.after(SHARE_MS, () -> {
+                    if (vote == own) {
+                        send(vote);
+                    }
+                });
+            }
             count(host.self(), vote);
         });
     }

@@ -35,6 +35,9 @@ final class LocalStates {
     /** A node can postpone the next copy for this time after the last one. */
     private static final long POSTPONE_NS = TimeUnit.SECONDS.toNanos(5);
 
+    /** A copy forces the store after this number of frames. One force of a whole state would delay the log on the same disk. */
+    static final int FORCE_COUNT = 256;
+
     /** If no frame arrives for so long, the others have freed the state. */
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(2);
 
@@ -257,7 +260,12 @@ final class LocalStates {
         if (fetch == null || !fetch.root().equals(root)) {
             fetch = new StateFetch(root, store, frames, host.nanoTime());
         }
-        return fetch.work(others, host.nanoTime());
+        final long before = fetch.frameCount();
+        final boolean isComplete = fetch.work(others, host.nanoTime());
+        if (fetch.frameCount() / FORCE_COUNT > before / FORCE_COUNT) {
+            force.accept(() -> {});
+        }
+        return isComplete;
     }
 
     /** Records the last copy, so that this node knows it after a restart. Call this method once a second. */

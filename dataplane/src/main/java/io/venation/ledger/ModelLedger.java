@@ -272,6 +272,11 @@ public class ModelLedger implements AutoCloseable {
         }
 
         @Override
+        public Digest receiptSender(final Epoch epoch) {
+            return log(epoch).leader;
+        }
+
+        @Override
         public void send(final Digest to, final CommitReceipt receipt) {
             final Site other = sites.get(to);
             if (world.isConnected(id, to)) {

@@ -73,6 +73,10 @@ public class ReplicatedStateMachine {
     private static final int POSTPONE_LIMIT = 256;
     /** Shortest time between two states if a client wants a receipt. */
     private static final long RECEIPT_INTERVAL_MS = 3;
+    /** Time between two states before a hand-over, see {@link #intervalMs}. */
+    private static final long HAND_OVER_INTERVAL_MS = 100;
+    /** This time applies only up to this number of new commands. */
+    private static final int HAND_OVER_COUNT = 256;
     /** See {@link #forgetOldStates}. */
     private static final int STATE_LIMIT = 100;
     /** Time between two states otherwise. */
@@ -475,8 +479,17 @@ public class ReplicatedStateMachine {
         return epoch.trust() == Epoch.Trust.NOBODY;
     }
 
+    /**
+     * Returns the time between two states. Commands wait while the members write a state, so the states before a hand-over are small.
+     * Under heavy load, this does not help, because each state would replace most nodes of a map.
+     */
     private long intervalMs() {
-        return isReceiptWanted ? RECEIPT_INTERVAL_MS : STATE_INTERVAL_MS;
+        if (isReceiptWanted) {
+            return RECEIPT_INTERVAL_MS;
+        }
+        return plans.isRecent(logTimeMs) && clients.newResultCount() <= HAND_OVER_COUNT
+                ? HAND_OVER_INTERVAL_MS
+                : STATE_INTERVAL_MS;
     }
 
     private long signedHeight() {

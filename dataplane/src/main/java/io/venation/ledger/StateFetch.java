@@ -42,6 +42,8 @@ final class StateFetch {
     /** When the last frame has arrived, or the fetch has begun. */
     private long arrivedNs;
 
+    private long frameCount;
+
     private final Arena arena = Arena.ofAuto();
     private final long digest =
             arena.allocate(ReceiptLayout.DIGEST_LENGTH, Long.BYTES).address();
@@ -69,6 +71,11 @@ final class StateFetch {
 
     long arrivedNs() {
         return arrivedNs;
+    }
+
+    /** Returns how many frames have arrived. */
+    long frameCount() {
+        return frameCount;
     }
 
     /**
@@ -128,6 +135,7 @@ final class StateFetch {
                         frame, LatticeFrame.LENGTH, 1, 1, digests + (long) index * ReceiptLayout.DIGEST_LENGTH, 0);
                 frames.add(arrived, nowNs);
                 arrivedNs = nowNs;
+                frameCount++;
                 if (missing.remove(arrived)) {
                     open.push(arrived);
                 }

@@ -86,14 +86,14 @@ final class PlantedStoreBugsTest {
                         return 1;
                     }
                 })),
-        ACCEPTS_AN_OLD_MAP(1, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
+        ACCEPTS_AN_OLD_MAP(18, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
             @Override
             boolean isCurrent(final Shard shard, final long version) {
                 return true;
             }
         })),
         FORGETS_OFFERS_AT_A_RESTART(
-                4, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
+                1, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
                     @Override
                     long lowestSweep(final State persisted) {
                         return 0;
@@ -106,7 +106,7 @@ final class PlantedStoreBugsTest {
                         return new Offer(frame, 0);
                     }
                 })),
-        REVIVES_GARBAGE(24, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
+        REVIVES_GARBAGE(5, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
             @Override
             long limitOf(final int shard) {
                 return 0;

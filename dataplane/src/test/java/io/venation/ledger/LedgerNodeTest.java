@@ -224,6 +224,25 @@ final class LedgerNodeTest implements Clusters {
         assertEquals(1, outcomes.size());
     }
 
+    /** Otherwise the next members would refuse the command, until one of them has begun the epoch. */
+    @Test
+    void shouldBeginTheNextEpochIfItHasACommand() {
+        start(OrderedMap::new);
+        put((byte) 1); // it waits for its receipt
+        final FounderReceipts handOvers = new FounderReceipts(
+                founding.network(), statement -> new Certificate.Vote(founder, world.sign(founder, statement)));
+        log.clear();
+        node.onMessage(founder, new LedgerMessage.Proof(handOvers.handOver(new Epoch(2, 1, List.of(world.newId())))));
+        world.run(10);
+        final LogFrame frame = new LogFrame(kernels);
+        assertEquals(
+                List.of(LogCommand.Start.class, LogCommand.Batch.class),
+                log.stream()
+                        .map(entry -> frame.read(new UnsafeBuffer(entry), 0, entry.length)
+                                .getClass())
+                        .toList());
+    }
+
     /** The other members have always signed a later state than the one that this member has. */
     @Test
     void shouldSendReceiptsIfItIsSlow() {

@@ -40,6 +40,7 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
     private final TestMember other = new TestMember(2);
     private final Digest network = member.history().network();
     private final List<Message> sent = new ArrayList<>();
+    private final List<Digest> receivers = new ArrayList<>();
     private final List<LedgerState> states = new ArrayList<>();
     private final List<Digest> splits = new ArrayList<>();
     private final List<List<LedgerState>> differences = new ArrayList<>();
@@ -87,6 +88,7 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
     @Override
     public void send(final Digest to, final Message message) {
         sent.add(message);
+        receivers.add(to);
     }
 
     @Override
@@ -186,6 +188,36 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
         assertEquals(List.of(state(2, 8)), states);
         passASecond();
         assertEquals(List.of(Head.class), sent.stream().map(Object::getClass).toList());
+    }
+
+    @Test
+    void shouldSendAllVotesToTheLeaderAndTheLastOneToAll() {
+        protocol.onStart(null);
+        protocol.add(handOver());
+        receivers.clear();
+        final List<Runnable> timers = new ArrayList<>();
+        for (long height = 7; height <= 8; height++) {
+            protocol.sign(state(2, height), other.id);
+            signatures.removeLast().run();
+            timers.add(repeat);
+        }
+        assertEquals(List.of(other.id, other.id), receivers);
+        receivers.clear();
+        timers.forEach(Runnable::run);
+        assertEquals(protocol.history().latest().members(), receivers);
+        assertEquals(state(2, 8), ((Vote) sent.getLast()).state());
+    }
+
+    @Test
+    void shouldAnnounceAboutOneStateASecond() {
+        protocol.onStart(null);
+        for (long height = 1; height <= 5; height++) {
+            protocol.onMessage(other.id, head(state(1, height), member));
+        }
+        assertEquals(5, states.size());
+        assertEquals(List.of(), sent);
+        passASecond();
+        assertEquals(List.of(head(state(1, 5), member)), sent);
     }
 
     /** For example, the state machine stores the time of its machine. Then no state has a majority. */

@@ -22,7 +22,7 @@ final class PlantedMemberBugsTest {
                 };
             }
         }),
-        ACCEPTS_AN_OLD_SIGNATURE(3, () -> new MembersScenario() {
+        ACCEPTS_AN_OLD_SIGNATURE(37, () -> new MembersScenario() {
             @Override
             ReplicatedStateMachine machine(final Parts parts) {
                 return new ReplicatedStateMachine(

@@ -67,7 +67,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         PUTS_A_LOCKED_KEY(
-                0,
+                1,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             private boolean isPut;
@@ -89,7 +89,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         LOCKS_NO_READS(
-                17,
+                0,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -100,7 +100,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         FORGETS_A_DECISION_TOO_EARLY(
-                28,
+                32,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -108,7 +108,7 @@ final class PlantedTransactionBugsTest {
                                 return List.of();
                             }
                         })),
-        SHOWS_FORGOTTEN_AS_AN_ABORT(28, () -> new BankScenario() {
+        SHOWS_FORGOTTEN_AS_AN_ABORT(0, () -> new BankScenario() {
             @Override
             TransactionOutcome.Kind concluded(final TransactionOutcome outcome) {
                 return outcome.kind() == TransactionOutcome.Kind.UNKNOWN && outcome.receipt() != null
@@ -116,7 +116,7 @@ final class PlantedTransactionBugsTest {
                         : outcome.kind();
             }
         }),
-        SHOWS_EACH_TIMEOUT_AS_A_REFUSAL(8, () -> new BankScenario() {
+        SHOWS_EACH_TIMEOUT_AS_A_REFUSAL(15, () -> new BankScenario() {
             @Override
             TransactionOutcome.Kind concluded(final TransactionOutcome outcome) {
                 return outcome.receipt() == null ? TransactionOutcome.Kind.UNAVAILABLE : outcome.kind();

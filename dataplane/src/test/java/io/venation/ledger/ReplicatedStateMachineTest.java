@@ -169,6 +169,21 @@ final class ReplicatedStateMachineTest {
     }
 
     @Test
+    void shouldMakeSmallStatesBeforeAHandOver() {
+        final byte[] command = OrderedMap.put(KEY, RED);
+        member.answer(TIME_MS + 1_000, member.candidate(1, member.id));
+        member.answer(TIME_MS + 1_001, client, 1, 0, command);
+        assertEquals(TIME_MS + 1_100, member.machine.tickMs());
+        for (int number = 2; number <= 257; number++) {
+            member.answer(TIME_MS + 1_002, client, number, number - 1, command);
+        }
+        assertEquals(TIME_MS + 2_000, member.machine.tickMs(), "under heavy load");
+        member.machine.tick(TIME_MS + 21_000);
+        member.answer(TIME_MS + 21_001, client, 258, 257, command);
+        assertEquals(TIME_MS + 22_000, member.machine.tickMs(), "the attempt has failed");
+    }
+
+    @Test
     void shouldRefuseADamagedEntry() {
         final int length = member.frame.seal(TestMember.batch(client, 1, 0, false, OrderedMap.put(KEY, RED)));
         final UnsafeBuffer entry = new UnsafeBuffer(new byte[length + 3]);
@@ -414,6 +429,9 @@ final class ReplicatedStateMachineTest {
                         IllegalStateException.class, () -> member.machine.certify(other, certificate))
                 .getMessage();
         assertTrue(message.startsWith("height=1: this member has another state than the majority."), message);
+        assertTrue(message.contains("are " + own.logRoot() + " and " + own.stateRoot()), message);
+        assertTrue(message.contains("majority " + other.logRoot() + " and " + other.stateRoot()), message);
+        assertTrue(message.endsWith("equal at height 0"), message);
     }
 
     /** Followers fetch certified states, so the store keeps the last two. */

@@ -204,13 +204,19 @@ final class TransactionReceiptsTest {
 
     @Test
     void shouldCheckTheSignaturesOfACertificateOnce() {
-        final Transfer one = new Transfer(1);
-        final Transfer other = new Transfer(2);
-        final List<Outcome> prepared =
-                tokyo.submitAll(one.prepare().toBytes(), other.prepare().toBytes());
-        assertEquals(
-                prepared.getFirst().receipt().state(),
-                prepared.getLast().receipt().state());
+        Transfer one;
+        Transfer other;
+        List<Outcome> prepared;
+        int number = 0;
+        do { // if one receipt is lost, its replacement has a later state
+            assertTrue(number < 20, "the receipts never have the same certificate");
+            one = new Transfer(++number);
+            other = new Transfer(++number);
+            prepared = tokyo.submitAll(one.prepare().toBytes(), other.prepare().toBytes());
+        } while (!prepared.getFirst()
+                .receipt()
+                .certificate()
+                .equals(prepared.getLast().receipt().certificate()));
         assertEquals(TransactionStatus.COMMITTED, paris.status(one.commit(prepared.getFirst())));
         assertEquals(TransactionStatus.COMMITTED, paris.status(other.commit(prepared.getLast())));
         assertEquals(1, paris.checked.size());
