@@ -8,14 +8,21 @@ import io.venation.codec.cluster.PrepareDecoder;
 import io.venation.ledger.Answer;
 import io.venation.ledger.Epoch;
 import io.venation.receipt.Digest;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
-/** Connects a node to the cluster of an epoch, as a client. Connects again if necessary. One thread, that of the ledger. */
+/**
+ * Connects a node to the cluster of an epoch, as a client. Connects again if necessary. One thread, that of the ledger.
+ *
+ * <p>Other threads open and close the connections. Even {@link AeronCluster#asyncConnect} waits for the driver several times.
+ */
 final class ClusterClient implements EgressListener, AutoCloseable {
     /** The cluster ends a session that is silent for 10 s. */
     private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
@@ -28,12 +35,16 @@ final class ClusterClient implements EgressListener, AutoCloseable {
 
     private static final long LONGEST_ANSWER_NS = 16 * ANSWER_NS;
 
+    /** Time between two steps of an attempt to connect. */
+    private static final long STEP_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
     private final Supplier<AeronCluster.Context> contexts;
+    private final Executor background;
     private final Runnable onLeader;
     private final Consumer<Answer> onAnswer;
     private final Consumer<Epoch> onPlanned;
     private final NanoClock clock;
-    private AeronCluster.AsyncConnect attempt;
+    private CompletableFuture<AeronCluster> attempt;
     private AeronCluster cluster;
     private long keptNs;
     /** Whether this client has offered an entry since the last message of the leader, and when it has offered the first one. */
@@ -50,6 +61,7 @@ final class ClusterClient implements EgressListener, AutoCloseable {
      * Creates a client that does not connect yet.
      *
      * @param contexts  returns new settings for each connection.
+     * @param background opens and closes the connections. Its tasks must end before the driver does. They end soon after {@link #close}.
      * @param onLeader  runs after each connection to a leader.
      * @param onAnswer  receives the answers.
      * @param onPlanned receives the next epoch when the members plan it.
@@ -57,11 +69,13 @@ final class ClusterClient implements EgressListener, AutoCloseable {
      */
     ClusterClient(
             final Supplier<AeronCluster.Context> contexts,
+            final Executor background,
             final Runnable onLeader,
             final Consumer<Answer> onAnswer,
             final Consumer<Epoch> onPlanned,
             final NanoClock clock) {
         this.contexts = contexts;
+        this.background = background;
         this.onLeader = onLeader;
         this.onAnswer = onAnswer;
         this.onPlanned = onPlanned;
@@ -110,13 +124,32 @@ final class ClusterClient implements EgressListener, AutoCloseable {
 
     private void connect() {
         if (attempt == null) {
-            attempt = AeronCluster.asyncConnect(contexts.get().egressListener(this));
+            final AeronCluster.Context context = contexts.get().egressListener(this);
+            final CompletableFuture<AeronCluster> result = new CompletableFuture<>();
+            background.execute(() -> connect(context, result));
+            attempt = result;
         }
-        cluster = attempt.poll();
+        cluster = attempt.getNow(null);
         if (cluster != null) {
             attempt = null;
             isWaiting = false;
             onLeader.run();
+        }
+    }
+
+    /** Connects, until the attempt times out or {@link #close} cancels the result. */
+    private static void connect(final AeronCluster.Context context, final CompletableFuture<AeronCluster> result) {
+        try (AeronCluster.AsyncConnect steps = AeronCluster.asyncConnect(context)) {
+            AeronCluster connected = steps.poll();
+            while (connected == null && !result.isCancelled()) {
+                LockSupport.parkNanos(STEP_NS);
+                connected = steps.poll();
+            }
+            if (!result.complete(connected)) {
+                CloseHelper.quietClose(connected);
+            }
+        } catch (final RuntimeException | Error e) {
+            result.completeExceptionally(e);
         }
     }
 
@@ -150,7 +183,12 @@ final class ClusterClient implements EgressListener, AutoCloseable {
 
     @Override
     public void close() {
-        CloseHelper.quietCloseAll(attempt, cluster);
+        final AeronCluster open = attempt == null || attempt.cancel(false) || attempt.isCompletedExceptionally()
+                ? cluster
+                : attempt.join();
+        if (open != null) {
+            background.execute(() -> CloseHelper.quietClose(open));
+        }
         attempt = null;
         cluster = null;
     }

@@ -221,7 +221,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         site = new ClusterSite(shared.driver, shared.channels.name(), streams, directory.ledger(), errors);
         EpochMember.hideLogsWithoutArchive(site);
         thread = new NodeThread("ledger", this::releaseStore, errors);
-        final Signer signer = shared.signatures.wrap(self, new KeySigner(key, thread));
+        final Signer signer = shared.signatures.wrap(self, new KeySigner(key, thread, this::runSignature));
         this.founding = new EpochHistory(founding.latest(), founding.nonce(), shared.signatures::isValid);
         final ProtocolHost.Node parts = new ProtocolHost.Node(
                 self, thread, directory, signer, clock, SystemEpochClock.INSTANCE, new SecureRandom(), errors);
@@ -242,6 +242,18 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
                 thread, clock, clusters, self, () -> node, () -> lies.all().keySet());
         frames = new LedgerFrames(output, thread, () -> store, this::sources, shared.peers.counters());
         messages = new LedgerMessages(thread, frames, plan, consensus, () -> node);
+    }
+
+    /**
+     * Makes or checks a signature. Members that trust each other wait for one signature at a time, and a change of threads would take
+     * longer than the signature. Members that trust nobody check many at a time, and a liar could keep the thread of the ledger busy.
+     */
+    private void runSignature(final Runnable work) {
+        if (trustsNobody()) {
+            Thread.startVirtualThread(work);
+        } else {
+            thread.run(work);
+        }
     }
 
     /**

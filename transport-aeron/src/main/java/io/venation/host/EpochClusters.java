@@ -21,8 +21,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -63,6 +66,19 @@ final class EpochClusters implements Clusters {
     private final ExecutorService disk =
             Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory());
 
+    /** See {@link ClusterClient}. */
+    private final ExecutorService connections = Executors.newThreadPerTaskExecutor(
+            Thread.ofPlatform().daemon().name("ledger-client").factory());
+
+    /** Starts and ends members. On a virtual thread, this work would delay the messages to other nodes, which use the same few carriers. */
+    private final Executor changes = new ThreadPoolExecutor(
+            0,
+            1,
+            2 * RETRY_MS,
+            TimeUnit.MILLISECONDS,
+            new LinkedBlockingQueue<>(),
+            work -> Thread.ofPlatform().daemon().name("ledger-members").unstarted(() -> NodeThread.runInside(work)));
+
     /** The lock of this map excludes all other changes of the members. */
     private final Map<Epoch, Running> running = new ConcurrentHashMap<>();
     /** By log: when its deletion has failed. The lock of {@link #running} protects it. */
@@ -86,7 +102,7 @@ final class EpochClusters implements Clusters {
 
     private boolean isForcing;
     /** The epoch in which this node cannot take part, because it has lost the log; or null. */
-    private Epoch lost;
+    private volatile Epoch lost;
     /** The last attempt to begin an epoch: the number of the epoch, and the time of the attempt. */
     private long preparedEpoch;
 
@@ -218,7 +234,7 @@ final class EpochClusters implements Clusters {
         started.retainAll(needed);
         final EpochHistory history = node.get().history();
         final List<Epoch> known = needed;
-        Thread.startVirtualThread(() -> endOthers(history, known)); // a service can wait for the thread of the ledger
+        changes.execute(() -> endOthers(history, known)); // a service can wait for the thread of the ledger
     }
 
     private void endOthers(final EpochHistory history, final List<Epoch> known) {
@@ -267,10 +283,11 @@ final class EpochClusters implements Clusters {
 
     @Override
     public void start(final Epoch epoch) {
-        if (!isClosed && allows(epoch.trust()) && areKnown(epoch) && started.add(epoch) && mayJoin(epoch)) {
+        if (!isClosed && allows(epoch.trust()) && areKnown(epoch) && started.add(epoch)) {
             allow();
             final LedgerService service = new LedgerService(node.get(), thread, site.streams(), epoch);
-            Thread.startVirtualThread(() -> launch(epoch, service));
+            final EpochHistory history = node.get().history();
+            changes.execute(() -> launch(epoch, history, service));
         }
     }
 
@@ -290,11 +307,11 @@ final class EpochClusters implements Clusters {
      * Records that this node joins an epoch. If it was a member before, and has lost the log, it must wait for the next epoch.
      * Otherwise it could help to elect a leader without the latest commands.
      */
-    private boolean mayJoin(final Epoch epoch) {
+    private boolean mayJoin(final Epoch epoch, final EpochHistory history) {
         try {
             final Epoch joined = directory.joinedEpoch();
             if (joined == null
-                    || node.get().history().hasReplaced(joined)
+                    || history.hasReplaced(joined)
                     || epoch.number() > joined.number()
                     || epoch.number() == joined.number() && epoch.attempt() > joined.attempt()) {
                 EpochMember.makeLog(site, epoch);
@@ -302,14 +319,14 @@ final class EpochClusters implements Clusters {
                 return true;
             }
             final boolean hasLog = EpochMember.directory(site, epoch).exists();
-            if (!hasLog && epoch.equals(node.get().history().latest())) { // the logs of earlier epochs are deleted
+            if (!hasLog && epoch.equals(history.latest())) { // the logs of earlier epochs are deleted
                 lost = epoch;
                 site.errors()
                         .onError(new IOException(
                                 site.directory() + ": the log of the ledger is lost. This node keeps the ledger"
                                         + " again when the other members have begun a new log"));
             }
-            if (!hasLog && epoch.number() > node.get().history().latest().number()) { // report it when the epoch begins
+            if (!hasLog && epoch.number() > history.latest().number()) { // report it when the epoch begins
                 thread.after(RETRY_MS, () -> started.remove(epoch));
             }
             return hasLog;
@@ -321,9 +338,10 @@ final class EpochClusters implements Clusters {
     }
 
     /** Takes some tenths of a second. Meanwhile, the service of the epoch before applies commands. */
-    private void launch(final Epoch epoch, final LedgerService service) {
+    private void launch(final Epoch epoch, final EpochHistory history, final LedgerService service) {
         synchronized (running) {
-            if (!needed.contains(epoch)) { // a later attempt has replaced it, and may run already
+            // A later attempt can have replaced the epoch, and may run already.
+            if (isClosed || !needed.contains(epoch) || !mayJoin(epoch, history)) {
                 return;
             }
             try {
@@ -335,7 +353,14 @@ final class EpochClusters implements Clusters {
                 if (!isClosed) {
                     running.put(
                             epoch,
-                            new Running(service, new EpochMember(site, epoch, service, () -> restart(epoch, service))));
+                            new Running(
+                                    service,
+                                    new EpochMember(
+                                            site,
+                                            epoch,
+                                            service,
+                                            () -> isNewIn(epoch),
+                                            () -> restart(epoch, service))));
                 }
             } catch (final RuntimeException e) {
                 site.errors().onError(e);
@@ -344,9 +369,15 @@ final class EpochClusters implements Clusters {
         }
     }
 
+    /** Returns whether an epoch has not begun, and this node is no member of the one before. Any thread. */
+    private boolean isNewIn(final Epoch epoch) {
+        final Epoch latest = node.get().history().latest();
+        return epoch.number() > latest.number() && !latest.members().contains(self);
+    }
+
     /** Starts a member again that Aeron has ended, for example because the disk was full. */
     private void restart(final Epoch epoch, final LedgerService service) {
-        Thread.startVirtualThread(() -> {
+        changes.execute(() -> {
             synchronized (running) {
                 final Running ended = running.get(epoch);
                 if (ended == null || ended.service != service) { // both parts of the member have ended
@@ -400,7 +431,7 @@ final class EpochClusters implements Clusters {
         if (member != null) {
             member.service.end();
         }
-        Thread.startVirtualThread(() -> {
+        changes.execute(() -> {
             synchronized (running) {
                 final Running failed = running.remove(epoch);
                 if (failed != null) {
@@ -456,6 +487,7 @@ final class EpochClusters implements Clusters {
                     new ClusterClient(
                             () -> EpochMember.client(site.node(), site.streams(), epoch)
                                     .aeron(site.aeron()),
+                            connections,
                             node.get()::reconnect,
                             answer -> node.get().onAnswer(epoch, answer),
                             this::onPlanned,
@@ -478,6 +510,12 @@ final class EpochClusters implements Clusters {
     public boolean isLeader(final Epoch epoch) {
         final Running member = running.get(epoch);
         return member != null && member.service.isLeader();
+    }
+
+    @Override
+    public Digest receiptSender(final Epoch epoch) {
+        final Running member = running.get(epoch);
+        return member == null ? null : member.service.leader();
     }
 
     @Override
@@ -536,5 +574,6 @@ final class EpochClusters implements Clusters {
     void endClients() {
         disk.close(); // here, because only this thread adds actions
         CloseHelper.quietCloseAll(clients.values());
+        connections.close();
     }
 }

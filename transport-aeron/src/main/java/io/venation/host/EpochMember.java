@@ -22,7 +22,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
@@ -54,6 +56,26 @@ final class EpochMember implements AutoCloseable {
     /** Errors of one election after which it cannot succeed. One or two are usual after a change of the leader. */
     private static final int ELECTION_ERROR_LIMIT = 5;
 
+    /**
+     * Tells Aeron how long this member waits before it requests votes, in halves of {@link #ELECTION_NS}. A new member waits a second longer.
+     * As the leader, it could answer no command until it has fetched the last changes of the state.
+     */
+    static final class NominationDelay extends Random {
+        private static final long serialVersionUID = 1L;
+        private static final int NEW_MEMBER_DELAY = 4;
+
+        private final transient BooleanSupplier isNew;
+
+        NominationDelay(final BooleanSupplier isNew) {
+            this.isNew = isNew;
+        }
+
+        @Override
+        public double nextDouble() {
+            return super.nextDouble() + (isNew.getAsBoolean() ? NEW_MEMBER_DELAY : 0);
+        }
+    }
+
     /** Directory in shared memory. */
     private final File marks;
 
@@ -70,10 +92,16 @@ final class EpochMember implements AutoCloseable {
      * @param site    of this node.
      * @param epoch   of the cluster.
      * @param service receives the commands.
+     * @param isNew   returns whether the epoch before still runs, without this node. Any thread.
      * @param onEnd   runs if the member cannot continue, for example because the disk is full. Close the member then. This can run
      *                several times.
      */
-    EpochMember(final ClusterSite site, final Epoch epoch, final ClusteredService service, final Runnable onEnd) {
+    EpochMember(
+            final ClusterSite site,
+            final Epoch epoch,
+            final ClusteredService service,
+            final BooleanSupplier isNew,
+            final Runnable onEnd) {
         site.startArchive();
         final ClusterStreams streams = site.streams();
         final List<String> members = names(epoch);
@@ -116,6 +144,7 @@ final class EpochMember implements AutoCloseable {
                 .startupCanvassTimeoutNs(CANVASS_NS)
                 .electionTimeoutNs(ELECTION_NS)
                 .electionStatusIntervalNs(ELECTION_STATUS_NS)
+                .random(new NominationDelay(isNew))
                 .clusterClock(clock::time) // that of the system can jump
                 .epochClock(clock)
                 .idleStrategySupplier(site::newIdleStrategy)

@@ -5,15 +5,27 @@ import io.venation.node.Signer;
 import io.venation.node.Statement;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeKey;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Signs with the key of a node. Virtual threads do the work, because a signature takes longer than any other action. */
-record KeySigner(NodeKey key, NodeThread thread) implements Signer {
+/**
+ * Signs with the key of a node, and checks the signatures of others.
+ *
+ * @param key     of the node.
+ * @param thread  receives the results.
+ * @param workers do the work.
+ */
+record KeySigner(NodeKey key, NodeThread thread, Executor workers) implements Signer {
     private static final int HALF_LENGTH = 32;
+
+    /** Creates a signer that uses virtual threads, because a signature takes longer than any other action. */
+    KeySigner(final NodeKey key, final NodeThread thread) {
+        this(key, thread, Thread::startVirtualThread);
+    }
 
     @Override
     public void sign(final Statement statement, final Consumer<Signature> onSigned) {
-        Thread.startVirtualThread(() -> {
+        workers.execute(() -> {
             final Signature signature = sign(key, statement);
             thread.run(() -> onSigned.accept(signature));
         });
@@ -31,7 +43,7 @@ record KeySigner(NodeKey key, NodeThread thread) implements Signer {
             final Statement statement,
             final Signature signature,
             final Consumer<Boolean> onVerified) {
-        Thread.startVirtualThread(() -> {
+        workers.execute(() -> {
             final boolean isValid = signature.isOf(node, statement);
             thread.run(() -> onVerified.accept(isValid));
         });

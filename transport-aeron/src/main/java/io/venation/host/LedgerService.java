@@ -61,6 +61,7 @@ final class LedgerService implements ClusteredService {
     private final Set<Long> slowSessions = new HashSet<>();
 
     private volatile boolean isLeader;
+    private volatile Digest leader;
     private volatile long logLength;
     /** Only actions of {@link #thread} use this field and the next one. */
     private long appliedNs;
@@ -85,6 +86,11 @@ final class LedgerService implements ClusteredService {
     /** Returns whether this member leads the cluster. It can be cut off, and not know it. Any thread. */
     boolean isLeader() {
         return isLeader;
+    }
+
+    /** Returns the leader of the last term in the log, or null. Any thread. */
+    Digest leader() {
+        return leader;
     }
 
     /** Returns how long it took to apply the log. A restart takes about as long. Call this method on the thread of the ledger. */
@@ -214,6 +220,19 @@ final class LedgerService implements ClusteredService {
     @Override
     public void onRoleChange(final Cluster.Role role) {
         isLeader = role == Cluster.Role.LEADER;
+    }
+
+    @Override
+    public void onNewLeadershipTermEvent(
+            final long termId,
+            final long position,
+            final long timeMs,
+            final long termPosition,
+            final int leaderId,
+            final int logSessionId,
+            final TimeUnit unit,
+            final int version) {
+        leader = epoch.members().get(leaderId);
     }
 
     @Override

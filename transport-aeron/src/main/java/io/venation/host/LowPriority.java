@@ -39,7 +39,8 @@ public final class LowPriority {
 
     /**
      * Lowers the priority of the JVM's optimising compiler until the process ends. That compiler takes about two seconds of
-     * processor time at the start of a transfer. If the machine has no free core, it would otherwise delay the datagrams.
+     * processor time at the start of a transfer, and much more in a new member of a ledger. If the machine has no free core, it would
+     * otherwise delay the datagrams.
      *
      * <p>With four or more cores, the JVM can start more compiler threads later. These can have the normal priority.
      */

@@ -18,12 +18,14 @@ import io.aeron.cluster.service.ClusterMarkFile;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.venation.aeron.FreePort;
+import io.venation.cli.CutNetwork;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerState;
 import io.venation.ledger.OrderedMap;
 import io.venation.ledger.OtherStateException;
 import io.venation.ledger.Outcome;
 import io.venation.ledger.StateMachine;
+import io.venation.ledger.StateProof;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
@@ -43,10 +45,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
@@ -136,13 +142,19 @@ final class ClusterLedgerTest {
     }
 
     private VenationNode launch(final String name, final int port, final Invitation invitation) throws IOException {
+        return launch(name, invitation, context -> context.listen("127.0.0.1:" + port));
+    }
+
+    private VenationNode launch(
+            final String name, final Invitation invitation, final UnaryOperator<NodeContext> addresses)
+            throws IOException {
         final Path directory = folder.resolve(name);
         final NodeContext context = new NodeContext(
                         new NodeDirectory(directory, new KeyDirectory(NodeDirectory.keysIn(directory), new char[0])))
-                .listen("127.0.0.1:" + port)
                 .invitation(invitation)
                 .ledger(application)
                 .onError(errors::add);
+        addresses.apply(context);
         final VenationNode node = VenationNode.launch(choosesMembers ? context.chooseLedgerMembers() : context);
         nodes.add(node);
         return node;
@@ -294,10 +306,12 @@ final class ClusterLedgerTest {
         final CachedNanoClock clock = new CachedNanoClock();
         final AtomicInteger connectionCount = new AtomicInteger();
         try (Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driverDirectory()));
+                ExecutorService background = Executors.newCachedThreadPool();
                 ClusterClient client = new ClusterClient(
                         () -> EpochMember.client(node.id().name(), ClusterStreams.MAIN, epoch)
                                 .egressStreamId(ClusterStreams.MAIN.id(ClusterStreams.Stream.EGRESS, epoch) + 1)
                                 .aeron(aeron),
+                        background,
                         connectionCount::incrementAndGet,
                         answer -> errors.add(new AssertionError(answer)),
                         planned -> {},
@@ -325,6 +339,57 @@ final class ClusterLedgerTest {
             client.poll();
             assertFalse(client.isConnected());
             assertEquals(2, connectionCount.get());
+        }
+    }
+
+    /** The service of this member keeps the role of the leader during the cut. */
+    @Test
+    void shouldNotReadAnOldStateAtALeaderThatIsCutOff() throws Exception {
+        try (CutNetwork network = new CutNetwork(3, 0, PORT_COUNT)) {
+            for (final int number : List.of(1, 2, 3)) {
+                launch(
+                        "node-" + number,
+                        nodes.isEmpty() ? null : nodes.getFirst().invite(DAY_MS),
+                        context -> context.listen(network.listen(number)).address(network.address(number)));
+            }
+            final VenationNode first = nodes.getFirst();
+            first.ledger().replaceMembers(nodes.stream().map(VenationNode::id).toList());
+            for (final VenationNode node : nodes) {
+                awaitEpoch(node, 2);
+                put(node, node.id().name(), true);
+            }
+            final List<Digest> ids =
+                    nodes.stream().map(node -> node.id().digest()).toList();
+            int leader = -1;
+            while (leader < 0) {
+                final Digest known = first.ledger().leader();
+                leader = known == null ? -1 : ids.indexOf(known);
+                Thread.sleep(5);
+            }
+            network.cut(List.of(leader + 1), List.of((leader + 1) % 3 + 1, (leader + 2) % 3 + 1));
+            final long height = put(nodes.get((leader + 1) % 3), "new", true).height();
+
+            final ClusterLedger old = nodes.get(leader).ledger();
+            final FutureTask<StateProof> read = new FutureTask<>(() -> latest(old));
+            final Thread reader = Thread.startVirtualThread(read);
+            while (!read.isDone() && reader.getState() != Thread.State.TIMED_WAITING) {
+                Thread.sleep(5);
+            }
+            assertFalse(read.isDone());
+            network.heal();
+            assertTrue(read.get().state().height() >= height);
+            nodes.forEach(VenationNode::close);
+            errors.clear(); // of the cut
+        }
+    }
+
+    private static StateProof latest(final ClusterLedger ledger) throws InterruptedException {
+        while (true) {
+            try {
+                return ledger.latest();
+            } catch (final IOException e) {
+                Thread.sleep(5); // the member needs longer to return to its cluster
+            }
         }
     }
 

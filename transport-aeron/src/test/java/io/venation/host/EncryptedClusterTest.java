@@ -71,6 +71,7 @@ final class EncryptedClusterTest {
     private final List<ClusterNode> nodes = new ArrayList<>();
     private final Queue<byte[]> captured = new ConcurrentLinkedQueue<>();
     private final AtomicInteger carriedCount = new AtomicInteger();
+    private final AtomicInteger nominationCount = new AtomicInteger();
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
     private List<String> members;
     private Epoch epoch;
@@ -140,7 +141,7 @@ final class EncryptedClusterTest {
             driver = EmbeddedDriver.launch(
                     LineOptions.ofProperties(), EmbeddedDriver.LOCAL_SILENCE_NS, new DatagramKeys(), channels);
             site = new ClusterSite(driver, name, ClusterStreams.MAIN, directory, this::onError);
-            member = new EpochMember(site, epoch, service, () -> {});
+            member = new EpochMember(site, epoch, service, EncryptedClusterTest.this::isNew, () -> {});
         }
 
         private void onError(final Throwable error) {
@@ -218,6 +219,12 @@ final class EncryptedClusterTest {
             node.join();
         }
         await(() -> leader() != null);
+        assertTrue(nominationCount.get() > 0, "Aeron no longer uses NominationDelay");
+    }
+
+    private boolean isNew() {
+        nominationCount.incrementAndGet();
+        return false;
     }
 
     @AfterEach
