@@ -15,6 +15,7 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
+import io.venation.host.LowPriority;
 import io.venation.nativehash.ProcessDirectory;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -29,7 +30,7 @@ import org.agrona.concurrent.IdleStrategy;
 
 /**
  * Uses a plain Aeron Cluster with a service that returns each command, for comparison. Each command is a message of its own, while a
- * client of Venation puts many into one. Term lengths, the MTU and fsyncs are those of Venation's clusters. Idle threads sleep for
+ * client of Venation puts many into one. Term lengths, the MTU and fsyncs are those of Venation's clusters. The leader waits for both followers, as there. Idle threads sleep for
  * up to 0.1 ms. Timeouts are Aeron's defaults, and nothing is encrypted.
  */
 final class AeronClusterLedger implements MeasuredLedger {
@@ -146,6 +147,7 @@ final class AeronClusterLedger implements MeasuredLedger {
      * @throws IOException if the memory cannot be used.
      */
     public static void main(final String[] args) throws IOException {
+        LowPriority.lowerCompiler();
         final Path folder = Path.of(args[0]);
         final int port = Integer.parseInt(args[1]);
         final int id = Integer.parseInt(args[2]);
@@ -177,7 +179,7 @@ final class AeronClusterLedger implements MeasuredLedger {
                         .clusterDir(folder.resolve("cluster").toFile())
                         .archiveContext(client.clone())
                         .replicationChannel("aeron:udp?endpoint=" + MemberProcesses.host(id) + ":0")
-                        .logChannel("aeron:udp?term-length=1m")
+                        .logChannel("aeron:udp?term-length=1m|fc=min,t:500ms") // otherwise a follower can drop out
                         .ingressChannel(UDP)
                         .egressChannel(UDP)
                         .fileSyncLevel(1)

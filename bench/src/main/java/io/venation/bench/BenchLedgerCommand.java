@@ -3,6 +3,7 @@ package io.venation.bench;
 import io.venation.cli.Interruption;
 import io.venation.cli.ReservedPorts;
 import io.venation.cli.VenationCommand;
+import io.venation.host.LowPriority;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.EpochHistory;
 import io.venation.ledger.OrderedMap;
@@ -47,6 +48,9 @@ public final class BenchLedgerCommand implements VenationCommand {
 
     private static final int KEY_LENGTH = 16;
     private static final long PAUSE_MS = 1_500;
+    /** Time after a hand-over in which the members end the old cluster, and delete its log. */
+    private static final long CLEAN_UP_NS = TimeUnit.SECONDS.toNanos(2);
+
     private static final int CHECK_COUNT = 200;
     private static final int TREE_BATCH = 1_000;
     private static final String VENATION = "venation";
@@ -148,6 +152,7 @@ public final class BenchLedgerCommand implements VenationCommand {
         output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());
         Interruption.defer();
+        LowPriority.lowerCompiler(); // as in `node start`. The members of all ledgers do the same.
         try (ProcessDirectory folder = ProcessDirectory.create(directory);
                 ReservedPorts ports = new ReservedPorts(0)) {
             compare(folder.path(), ports.first());
@@ -409,6 +414,10 @@ public final class BenchLedgerCommand implements VenationCommand {
             longestMs = Math.max(longestMs, write(ledger));
         }
         final double readyMs = (System.nanoTime() - startNs) / 1e6;
-        return new double[] {Math.max(longestMs, write(ledger)), readyMs};
+        final long begunNs = System.nanoTime();
+        while (System.nanoTime() - begunNs < CLEAN_UP_NS) {
+            longestMs = Math.max(longestMs, write(ledger));
+        }
+        return new double[] {longestMs, readyMs};
     }
 }

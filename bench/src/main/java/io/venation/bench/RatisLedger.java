@@ -1,5 +1,6 @@
 package io.venation.bench;
 
+import io.venation.host.LowPriority;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -88,6 +89,7 @@ final class RatisLedger implements MeasuredLedger {
      * @throws IOException if the member cannot start.
      */
     public static void main(final String[] args) throws IOException {
+        LowPriority.lowerCompiler();
         quieten();
         final int port = Integer.parseInt(args[1]);
         final int id = Integer.parseInt(args[2]);

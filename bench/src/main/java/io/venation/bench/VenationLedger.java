@@ -2,6 +2,7 @@ package io.venation.bench;
 
 import io.venation.cli.Interruption;
 import io.venation.host.Invitation;
+import io.venation.host.LowPriority;
 import io.venation.host.NodeClient;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeDirectory;
@@ -150,6 +151,7 @@ final class VenationLedger implements MeasuredLedger {
      * @throws IOException if the node cannot start.
      */
     public static void main(final String[] args) throws IOException {
+        LowPriority.lowerCompiler();
         if (Epoch.Trust.valueOf(args[3]) == Epoch.Trust.NOBODY) {
             System.setProperty("io.venation.lie", args[0] + LIE); // see ClusterLedger
         }

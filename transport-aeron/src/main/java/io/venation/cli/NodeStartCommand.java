@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.cam.ShardMap;
 import io.venation.host.Invitation;
+import io.venation.host.LowPriority;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeContext.Broadcast;
 import io.venation.host.NodeDirectory;
@@ -205,6 +206,7 @@ final class NodeStartCommand implements Callable<Integer> {
         if (admitsGuests) {
             context.admitGuests();
         }
+        LowPriority.lowerCompiler();
         try (printer;
                 VenationNode running =
                         VenationNode.launch(context); // can wait long, until an interruption ends the process
