@@ -13,12 +13,15 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>By default, Aeron waits only for the fastest receiver. Under load, another one soon needs data that the short terms no longer contain,
  * and drops out. Aeron's {@code fc=min} waits for all receivers, so one member with a hanging disk would stop the cluster.
- * Aeron drops the messages of a receiver that is more than half a term behind, so the sender never waits for such a one.
+ * Aeron ignores the status messages of a receiver that is more than half a term behind. So the sender does not wait for it.
  *
  * <p>One thread: the driver's sender.
  */
 final class GroupFlow extends MaxMulticastFlowControl {
-    /** The sender waits for a receiver that was near, or has advanced, within this time. Both distances are half of its window. */
+    /**
+     * The sender waits for a receiver for this time after its last progress. Progress is an advance of half a window, or a position within
+     * half a window of the sender.
+     */
     static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** A node has another id after each start. So the sender forgets a receiver that is silent for this time. */
@@ -29,7 +32,7 @@ final class GroupFlow extends MaxMulticastFlowControl {
         private long position;
         private int windowLength;
         private long heardNs;
-        /** The position at which the receiver was last near or had advanced, and its time. */
+        /** Position and time of the last progress. */
         private long progressPosition;
 
         private long progressNs;
@@ -60,10 +63,28 @@ final class GroupFlow extends MaxMulticastFlowControl {
         receiver.heardNs = nowNs;
         final int halfWindow = receiver.windowLength / 2;
         if (sentPosition - position < halfWindow || position - receiver.progressPosition >= halfWindow) {
+            renewAfterPause(nowNs);
             receiver.progressPosition = position;
             receiver.progressNs = nowNs;
         }
+        if ((status.flags() & StatusMessageFlyweight.END_OF_STREAM_FLAG) != 0) {
+            receivers.remove(receiver);
+        }
         return limit(senderLimit, nowNs);
+    }
+
+    /** Gives all running receivers new time if all have paused. Otherwise the first one that continues would leave the others behind. */
+    private void renewAfterPause(final long nowNs) {
+        for (int i = 0; i < receivers.size(); i++) {
+            if (nowNs - receivers.get(i).progressNs < PATIENCE_NS) {
+                return;
+            }
+        }
+        for (final Receiver receiver : receivers) {
+            if (nowNs - receiver.heardNs < PATIENCE_NS) {
+                receiver.progressNs = nowNs;
+            }
+        }
     }
 
     private Receiver receiver(final long id, final long position, final long nowNs) {

@@ -15,6 +15,7 @@ final class GroupFlowTest {
     private final GroupFlow flow = new GroupFlow();
     private long nowNs = Long.MAX_VALUE - GroupFlow.PATIENCE_NS; // the clock overflows
     private long limit;
+    private short flags;
 
     private long report(final long receiver, final long position) {
         final StatusMessageFlyweight status = new StatusMessageFlyweight(
@@ -23,6 +24,7 @@ final class GroupFlowTest {
                 .consumptionTermOffset((int) position & (1 << TERM_BITS) - 1)
                 .receiverWindowLength(WINDOW)
                 .receiverId(receiver);
+        status.flags(flags);
         limit = flow.onStatusMessage(status, null, limit, 0, TERM_BITS, nowNs);
         return limit;
     }
@@ -49,6 +51,7 @@ final class GroupFlowTest {
         report(SLOW, 0);
         report(FAST, WINDOW);
         pass(GroupFlow.PATIENCE_NS - 1);
+        report(FAST, WINDOW); // a receiver also reports while it waits
         assertEquals(WINDOW + 32, report(SLOW, 32));
         assertEquals(2 * WINDOW, pass(1));
         report(SLOW, 64);
@@ -65,6 +68,24 @@ final class GroupFlowTest {
         assertEquals(WINDOW + 32, report(FAST, 64));
         pass(1);
         assertEquals(WINDOW + 32, report(FAST, WINDOW));
+    }
+
+    /** For example, all members write the same large state. */
+    @Test
+    void shouldWaitAfterAllReceiversHavePaused() {
+        report(FAST, 0);
+        report(SLOW, 0);
+        pass(GroupFlow.PATIENCE_NS);
+        report(SLOW, 0);
+        assertEquals(WINDOW, report(FAST, WINDOW));
+    }
+
+    @Test
+    void shouldNotWaitForAReceiverThatHasLeft() {
+        report(SLOW, 0);
+        assertEquals(WINDOW, report(FAST, WINDOW));
+        flags = StatusMessageFlyweight.END_OF_STREAM_FLAG;
+        assertEquals(2 * WINDOW, report(SLOW, 0));
     }
 
     @Test
