@@ -110,7 +110,7 @@ final class EpochPlans {
         return isRecent(timeMs) && EpochHistory.hasSameMembers(candidate, next);
     }
 
-    /** Returns whether there is an attempt that can still succeed at a time in ms. */
+    /** Returns whether the last attempt began less than {@link #ATTEMPT_MS} before a time in ms. */
     boolean isRecent(final long timeMs) {
         return candidate != null && timeMs - plannedMs < ATTEMPT_MS;
     }

@@ -356,7 +356,10 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         }
     }
 
-    /** Orders the first command of a new epoch, until the epoch has signed a state. A node with commands does not wait for the members. */
+    /**
+     * Orders the first command of a new epoch, until the epoch has signed a state. If the members trust each other, a node with waiting
+     * commands sends it too.
+     */
     private void begin() {
         final EpochHistory history = protocol.history();
         final Epoch latest = history.latest();
@@ -800,7 +803,7 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
                 () -> { // not inside of a call from a member
                     startMembers();
                     begin();
-                    client.reconnect(); // the members refuse commands that arrive before the first one
+                    client.reconnect(); // the members refuse commands that arrive before Start
                     sendCommands();
                 });
     }

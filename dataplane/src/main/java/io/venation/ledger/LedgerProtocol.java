@@ -36,7 +36,7 @@ import java.util.function.Supplier;
  * check the other recovery. So it reads the history of the sender too, and continues with it if that history rejects its own recovery.
  */
 public final class LedgerProtocol implements Protocol {
-    /** If the members sign states more often, a follower learns only one certified state in this time, and the last one. */
+    /** Interval in which the followers receive the votes for one state. Also the delay after which they receive the last vote. */
     static final long SHARE_MS = 50;
 
     private static final long REPEAT_MS = 1_000;
@@ -304,8 +304,8 @@ public final class LedgerProtocol implements Protocol {
     }
 
     /**
-     * Does the same for a state that only the leader needs at once, for its receipts. This saves two thirds of the messages and of the
-     * checks. The other members receive the vote after {@link #SHARE_MS}, unless this member has signed a later state.
+     * Signs a state, and sends the vote to the leader first. With three members, this saves two thirds of the messages and checks.
+     * The other members receive the vote after {@link #SHARE_MS}, unless this member has signed a later state.
      *
      * @param leader of the epoch; null if all members need the vote.
      */

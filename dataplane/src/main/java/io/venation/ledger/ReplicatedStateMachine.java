@@ -75,7 +75,7 @@ public class ReplicatedStateMachine {
     private static final long RECEIPT_INTERVAL_MS = 3;
     /** Time between two states before a hand-over, see {@link #intervalMs}. */
     private static final long HAND_OVER_INTERVAL_MS = 100;
-    /** This time applies only up to this number of new commands. */
+    /** Most commands since the last state for which {@link #HAND_OVER_INTERVAL_MS} applies. */
     private static final int HAND_OVER_COUNT = 256;
     /** See {@link #forgetOldStates}. */
     private static final int STATE_LIMIT = 100;
@@ -480,8 +480,8 @@ public class ReplicatedStateMachine {
     }
 
     /**
-     * Returns the time between two states. Commands wait while the members write a state, so the states before a hand-over are small.
-     * Under heavy load, this does not help, because each state would replace most nodes of a map.
+     * Returns the time between two states. Commands wait while the members write a state. So they make states more often before a
+     * hand-over, which keeps the last one small. Under heavy load, this does not help, because each state would replace most nodes of a map.
      */
     private long intervalMs() {
         if (isReceiptWanted) {

@@ -61,7 +61,7 @@ final class ClusterClient implements EgressListener, AutoCloseable {
      * Creates a client that does not connect yet.
      *
      * @param contexts  returns new settings for each connection.
-     * @param background opens and closes the connections. Its tasks must end before the driver does. They end soon after {@link #close}.
+     * @param background opens and closes the connections. Its tasks end soon after {@link #close}. Wait for them before the driver ends.
      * @param onLeader  runs after each connection to a leader.
      * @param onAnswer  receives the answers.
      * @param onPlanned receives the next epoch when the members plan it.

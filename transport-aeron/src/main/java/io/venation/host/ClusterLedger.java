@@ -245,8 +245,8 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
     }
 
     /**
-     * Makes or checks a signature. Members that trust each other wait for one signature at a time, and a change of threads would take
-     * longer than the signature. Members that trust nobody check many at a time, and a liar could keep the thread of the ledger busy.
+     * Makes or checks a signature. If the members trust each other, the thread of the ledger does the work, because a thread switch takes
+     * longer. Otherwise a virtual thread does it, so that a liar cannot keep the ledger busy.
      */
     private void runSignature(final Runnable work) {
         if (trustsNobody()) {

@@ -305,7 +305,7 @@ final class EpochClusters implements Clusters {
 
     /**
      * Records that this node joins an epoch. If it was a member before, and has lost the log, it must wait for the next epoch.
-     * Otherwise it could help to elect a leader without the latest commands.
+     * Otherwise it could help to elect a leader without the latest commands. Runs on {@link #changes}.
      */
     private boolean mayJoin(final Epoch epoch, final EpochHistory history) {
         try {
@@ -337,7 +337,7 @@ final class EpochClusters implements Clusters {
         }
     }
 
-    /** Takes some tenths of a second. Meanwhile, the service of the epoch before applies commands. */
+    /** Takes some tenths of a second on {@link #changes}. Meanwhile, the service of the epoch before applies commands. */
     private void launch(final Epoch epoch, final EpochHistory history, final LedgerService service) {
         synchronized (running) {
             // A later attempt can have replaced the epoch, and may run already.

@@ -62,6 +62,7 @@ final class EpochMember implements AutoCloseable {
      */
     static final class NominationDelay extends Random {
         private static final long serialVersionUID = 1L;
+        /** One second. */
         private static final int NEW_MEMBER_DELAY = 4;
 
         private final transient BooleanSupplier isNew;
