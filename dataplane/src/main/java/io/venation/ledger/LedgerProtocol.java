@@ -295,19 +295,11 @@ public final class LedgerProtocol implements Protocol {
     }
 
     /**
-     * Signs a state of this member.
+     * Signs a state of this member, and sends the vote.
      *
-     * @param state of its {@link ReplicatedStateMachine}. All its frames are durable.
-     */
-    public void sign(final LedgerState state) {
-        sign(state, null);
-    }
-
-    /**
-     * Signs a state, and sends the vote to the leader first. With three members, this saves two thirds of the messages and checks.
-     * The other members receive the vote after {@link #SHARE_MS}, unless this member has signed a later state.
-     *
-     * @param leader of the epoch; null if all members need the vote.
+     * @param state  of its {@link ReplicatedStateMachine}. All its frames are durable.
+     * @param leader receives the vote at once; null if all members do. The others receive it after {@link #SHARE_MS}, unless this member has
+     *               signed a later state. With three members, this saves two thirds of the messages and checks.
      */
     void sign(final LedgerState state, final Digest leader) {
         host.signer().sign(state.statement(history.network()), signature -> {

@@ -36,7 +36,7 @@ final class LocalStates {
     private static final long POSTPONE_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** A copy forces the store after this number of frames. One force of a whole state would delay the log on the same disk. */
-    static final int FORCE_COUNT = 256;
+    private static final int FORCE_COUNT = 256;
 
     /** If no frame arrives for so long, the others have freed the state. */
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(2);

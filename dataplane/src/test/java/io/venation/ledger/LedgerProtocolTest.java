@@ -171,8 +171,8 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
     void shouldRepeatTheVoteForTheLatestState() {
         protocol.onStart(null);
         protocol.add(handOver());
-        protocol.sign(state(2, 7));
-        protocol.sign(state(2, 8));
+        protocol.sign(state(2, 7), null);
+        protocol.sign(state(2, 8), null);
         signatures.removeLast().run();
         signatures.removeLast().run();
         passASecond();
@@ -226,7 +226,7 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
         protocol.onStart(null);
         protocol.add(handOver());
         final LedgerState wrong = new LedgerState(2, 2, 7, state(2, 7).logRoot(), new Digest(9, 9, 9, 9), 7);
-        protocol.sign(state(2, 7));
+        protocol.sign(state(2, 7), null);
         signatures.removeLast().run();
         protocol.onMessage(
                 other.id, vote(wrong, other.sign(wrong.statement(network)).signature()));
@@ -237,7 +237,7 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
         }
         assertEquals(List.of(List.of(state(2, 7), wrong)), differences);
 
-        protocol.sign(state(2, 8));
+        protocol.sign(state(2, 8), null);
         signatures.removeLast().run();
         protocol.onMessage(
                 other.id,
@@ -287,7 +287,7 @@ final class LedgerProtocolTest implements Host, Signer, LedgerProtocol.Listener 
         member.answer(1_000, member.close(1, member.id, other.id, liar.id));
         protocol.add(member.certify(network).getLast());
         final LedgerState next = state(2, 7);
-        protocol.sign(next);
+        protocol.sign(next, null);
         signatures.removeLast().run();
         isBusy = true;
         for (int height = 8; height < 1_000; height++) {

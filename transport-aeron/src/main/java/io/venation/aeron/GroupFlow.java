@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits a stream to several nodes, such as the log of a cluster. The sender waits for the slowest receiver that still makes progress.
+ * Controls the flow of a stream with several receivers, such as the log of a cluster. The sender waits for the slowest receiver that still
+ * makes progress.
  *
  * <p>By default, Aeron waits only for the fastest receiver. Under load, another one soon needs data that the short terms no longer contain,
  * and drops out. Aeron's {@code fc=min} waits for all receivers, so one member with a hanging disk would stop the cluster.
- * Aeron ignores the status messages of a receiver that is more than half a term behind. So the sender does not wait for it.
+ *
+ * <p>Aeron ignores the status messages of a receiver that is more than half a term behind. So the sender does not wait for it.
  *
  * <p>One thread: the driver's sender.
  */

@@ -148,8 +148,10 @@ final class ClusterClient implements EgressListener, AutoCloseable {
             if (!result.complete(connected)) {
                 CloseHelper.quietClose(connected);
             }
-        } catch (final RuntimeException | Error e) {
+        } catch (final RuntimeException e) { // usually, no majority runs
             result.completeExceptionally(e);
+        } finally {
+            result.cancel(false); // after an Error, which the thread reports, the client tries again
         }
     }
 

@@ -70,7 +70,7 @@ final class EpochClusters implements Clusters {
     private final ExecutorService connections = Executors.newThreadPerTaskExecutor(
             Thread.ofPlatform().daemon().name("ledger-client").factory());
 
-    /** Starts and ends members. On a virtual thread, this work would delay the messages to other nodes, which use the same few carriers. */
+    /** Starts and ends members. A virtual thread would occupy one of the few carrier threads, which also send the messages to other nodes. */
     private final Executor changes = new ThreadPoolExecutor(
             0,
             1,

@@ -58,9 +58,9 @@ final class EpochMember implements AutoCloseable {
 
     /**
      * Tells Aeron how long this member waits before it requests votes, in halves of {@link #ELECTION_NS}. A new member waits a second longer.
-     * As the leader, it could answer no command until it has fetched the last changes of the state.
+     * As the leader, it could answer no command until it had fetched the last changes of the state.
      */
-    static final class NominationDelay extends Random {
+    private static final class NominationDelay extends Random {
         private static final long serialVersionUID = 1L;
         /** One second. */
         private static final int NEW_MEMBER_DELAY = 4;

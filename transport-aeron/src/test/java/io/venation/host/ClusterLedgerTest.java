@@ -378,7 +378,7 @@ final class ClusterLedgerTest {
             while (!read.isDone() && reader.getState() != Thread.State.TIMED_WAITING) {
                 Thread.sleep(5);
             }
-            network.heal(); // a member that relies on its role has already returned the old state
+            network.heal(); // if the member relied on its role, the read would have ended with the old state
             assertTrue(read.get().state().height() >= height);
             nodes.forEach(VenationNode::close);
             errors.clear(); // of the cut
