@@ -30,6 +30,12 @@ public final class WorkSignal implements AutoCloseable {
      */
     private static final int TURN_LIMIT = 20;
 
+    /**
+     * Most turns with work before the driver raises the signal. It sends or receives one datagram of a stream in each turn. If it woke the
+     * other threads each time, they would interrupt it, and the archive would force the log for a few datagrams only.
+     */
+    static final int BURST_LIMIT = 64;
+
     private final long longestSleepMs;
     private final AtomicLong count = new AtomicLong();
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
@@ -43,6 +49,9 @@ public final class WorkSignal implements AutoCloseable {
 
     /** Idle strategy of one thread. */
     private abstract class SignalStrategy implements Waiter, IdleStrategy {
+        private final int burstLimit;
+        /** Turns with work since this thread has last raised the signal. */
+        private int burstTurns;
         /** The value of {@link #count} before the current turn of the thread. */
         private long seen;
         /** Grows with each turn that finds work, and halves with each sleep. So it is low at an idle node. */
@@ -50,22 +59,38 @@ public final class WorkSignal implements AutoCloseable {
         /** Further turns before the thread sleeps. */
         private int turns;
 
+        SignalStrategy(final int burstLimit) {
+            this.burstLimit = burstLimit;
+        }
+
         abstract void sleep();
 
         @Override
         public void idle(final int workCount) {
             if (workCount > 0) {
-                raise();
-                seen = count.get();
                 busyTurns = Math.min(busyTurns + 1, TURN_LIMIT);
                 turns = busyTurns;
+                burstTurns++;
+                if (burstTurns == burstLimit) {
+                    endBurst();
+                }
             } else {
                 idle();
             }
         }
 
+        /** Raises the signal. This thread takes another turn before it sleeps, so it misses no signal of others. */
+        private void endBurst() {
+            burstTurns = 0;
+            raise();
+            seen = count.get();
+        }
+
         @Override
         public void idle() {
+            if (burstTurns > 0) {
+                endBurst();
+            }
             if (count.get() == seen) {
                 if (turns > 0) {
                     turns--;
@@ -90,6 +115,10 @@ public final class WorkSignal implements AutoCloseable {
 
     /** Waits on behalf of the media driver, also for its sockets. */
     private final class DriverStrategy extends SignalStrategy {
+        DriverStrategy() {
+            super(BURST_LIMIT);
+        }
+
         private void watch(final DatagramChannel socket) {
             try {
                 socket.register(sockets, SelectionKey.OP_READ);
@@ -115,6 +144,10 @@ public final class WorkSignal implements AutoCloseable {
 
     private final class ThreadStrategy extends SignalStrategy {
         private volatile Thread thread;
+
+        ThreadStrategy() {
+            super(1);
+        }
 
         @Override
         public void idle() {

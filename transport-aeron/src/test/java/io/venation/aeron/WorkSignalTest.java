@@ -99,6 +99,21 @@ final class WorkSignalTest {
     }
 
     @Test
+    void shouldSignalOnceForABurstOfTheDriver() {
+        final IdleStrategy driver = signal.newDriverStrategy();
+        driver.idle(1);
+        driver.idle(1);
+        assertEquals(0, signal.count());
+        driver.idle(0);
+        assertEquals(1, signal.count(), "the burst has ended");
+
+        for (int i = 0; i < 2 * WorkSignal.BURST_LIMIT; i++) {
+            driver.idle(1);
+        }
+        assertEquals(3, signal.count(), "the other threads also work during a long burst");
+    }
+
+    @Test
     void shouldReleasePortOfClosedSocket() throws IOException {
         final DatagramChannel socket = DatagramChannel.open();
         socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
