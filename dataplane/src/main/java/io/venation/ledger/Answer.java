@@ -45,7 +45,8 @@ public record Answer(Code code, long client, long first, List<Outcome> outcomes)
     /** Longest encoded answer in bytes. */
     public static final int LENGTH_LIMIT = 12_288;
 
-    private static final int OVERHEAD =
+    /** Bytes of an outcome in addition to its result. */
+    static final int OVERHEAD =
             AnswerEncoder.OutcomesEncoder.sbeBlockLength() + AnswerEncoder.OutcomesEncoder.resultHeaderLength();
 
     /** Copies the outcomes. */

@@ -170,6 +170,11 @@ public record Epoch(long number, long attempt, List<Digest> members, Trust trust
         return 2 * liarLimit() + 1;
     }
 
+    /** Returns whether a node makes the receipts of its own commands. Otherwise a member sends them. */
+    boolean makesReceipts(final Digest node) {
+        return trust == Trust.NOBODY && members.contains(node);
+    }
+
     /** Returns how many members must sign the end of the epoch: one of them is honest, so the next members run. */
     int closeCount() {
         return liarLimit() + 1;

@@ -33,6 +33,16 @@ public final class LedgerClient implements Ledger {
     /** An idle client registers again before the members remove it. */
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(ClientTable.LIFE_MS) / 2;
 
+    /**
+     * Most bytes of answers that the client expects at a time. The leader buffers so many for each client, and loses further ones. The client would
+     * then wait for {@link #SILENCE_NS}.
+     */
+    static final int ANSWER_LIMIT = 64 << 10;
+    /** The same for receipts, which have another buffer. */
+    static final int RECEIPT_LIMIT = 1 << 20;
+    /** A receipt without its command is usually shorter than this. */
+    static final int RECEIPT_OVERHEAD = 1 << 10;
+
     /** Sends frames to the members of the latest epoch. */
     @FunctionalInterface
     public interface Connection {
@@ -54,6 +64,10 @@ public final class LedgerClient implements Ledger {
         Submitted(final LogCommand.Command command, final Consumer<Outcome> then) {
             this.command = command;
             this.then = then;
+        }
+
+        int receiptLength() {
+            return command.withReceipt() ? RECEIPT_OVERHEAD + command.data().length : 0;
         }
 
         void finish(final Outcome outcome) {
@@ -101,6 +115,10 @@ public final class LedgerClient implements Ledger {
     private long answered;
     /** Commands of {@link #waiting} that need not be sent at the moment. */
     private int sentCount;
+    /** Expected bytes of their receipts. */
+    private int receiptsLength;
+    /** Mean bytes of an outcome in the last answer. */
+    private int outcomeLength = Answer.OVERHEAD;
     /** Commands of {@link #waiting} that were sent at least once. */
     private int triedCount;
 
@@ -166,6 +184,7 @@ public final class LedgerClient implements Ledger {
     /** Sends all commands again that have no outcome. Call this method after a change of the leader. */
     public void reconnect() {
         sentCount = 0;
+        receiptsLength = 0;
         isRegistering = false;
         isRefused = false;
     }
@@ -264,21 +283,30 @@ public final class LedgerClient implements Ledger {
     private boolean sendNext() {
         final List<LogCommand.Command> commands = new ArrayList<>();
         int space = COMMAND_LIMIT + LogCommand.Command.OVERHEAD;
-        for (int i = sentCount; i < waiting.size(); i++) {
-            final LogCommand.Command command = waiting.get(i).command;
-            space -= LogCommand.Command.OVERHEAD + command.data().length;
-            if (space < 0) {
+        final int receiptLimit = makesReceipts() ? Integer.MAX_VALUE : RECEIPT_LIMIT;
+        int length = receiptsLength;
+        for (int i = sentCount; i < waiting.size() && i < ANSWER_LIMIT / outcomeLength; i++) {
+            final Submitted next = waiting.get(i);
+            space -= LogCommand.Command.OVERHEAD + next.command.data().length;
+            if (space < 0 || length + next.receiptLength() > receiptLimit) {
                 break;
             }
-            commands.add(command);
+            length += next.receiptLength();
+            commands.add(next.command);
         }
-        final LogCommand next = new LogCommand.Batch(client, token, answered + sentCount + 1, answered, commands);
-        if (!offer(next)) {
+        if (commands.isEmpty()
+                || !offer(new LogCommand.Batch(client, token, answered + sentCount + 1, answered, commands))) {
             return false;
         }
+        receiptsLength = length;
         sentCount += commands.size();
         triedCount = Math.max(triedCount, sentCount);
         return true;
+    }
+
+    /** Returns whether this node makes its receipts itself, as a member that trusts nobody. */
+    private boolean makesReceipts() {
+        return history != null && history.latest().makesReceipts(node);
     }
 
     /**
@@ -299,9 +327,13 @@ public final class LedgerClient implements Ledger {
             switch (answer.code()) {
                 case APPLIED -> {
                     isRefused = false;
+                    int length = 0;
                     for (int i = 0; i < answer.outcomes().size(); i++) {
+                        length += answer.outcomes().get(i).result().length;
                         finish(answer.first() + i, answer.outcomes().get(i));
                     }
+                    outcomeLength = Answer.OVERHEAD
+                            + length / Math.max(1, answer.outcomes().size());
                     removeFinished(nowNs);
                 }
                 case UNKNOWN_CLIENT -> expire();
@@ -359,6 +391,9 @@ public final class LedgerClient implements Ledger {
     }
 
     private void remove(final int count) {
+        for (int i = 0; i < Math.min(count, sentCount); i++) {
+            receiptsLength -= waiting.get(i).receiptLength();
+        }
         waiting.subList(0, count).clear();
         sentCount = Math.max(0, sentCount - count);
         triedCount = Math.max(0, triedCount - count);

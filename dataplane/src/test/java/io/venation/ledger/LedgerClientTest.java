@@ -220,6 +220,51 @@ final class LedgerClientTest {
         assertEquals(LedgerClient.COMMAND_COUNT_LIMIT, outcomes.size());
     }
 
+    /** The leader would lose the other answers. */
+    @Test
+    void shouldSendFewerCommandsIfTheirResultsAreLong() {
+        put(0);
+        work();
+        final Outcome outcome = new Outcome(2, 0, new byte[StateMachine.RESULT_LIMIT], null);
+        client.onAnswer(new Answer(Answer.Code.APPLIED, 1, 1, List.of(outcome)), nowNs);
+        for (int i = 0; i < 1_000; i++) {
+            put(i);
+        }
+        client.doWork(nowNs);
+        assertEquals(LedgerClient.ANSWER_LIMIT / (Answer.OVERHEAD + StateMachine.RESULT_LIMIT), answeredCount());
+
+        client.onAnswer(answers.removeFirst(), nowNs); // with short results
+        client.doWork(nowNs);
+        assertEquals(client.waitingCount(), answeredCount());
+    }
+
+    private int answeredCount() {
+        return answers.stream().mapToInt(answer -> answer.outcomes().size()).sum();
+    }
+
+    /** The leader would lose the other receipts. */
+    @Test
+    void shouldLimitTheReceiptsThatItExpects() {
+        final byte[] command = OrderedMap.put(KEY, KEY);
+        final int limit = LedgerClient.RECEIPT_LIMIT / (LedgerClient.RECEIPT_OVERHEAD + command.length);
+        for (int i = 0; i < 3 * limit; i++) {
+            submit(true, command);
+        }
+        for (int round = 1; round <= 3; round++) {
+            if (round == 2) {
+                work();
+                answers.clear();
+                member.machine.tick(1_000);
+                member.certify(member.history().network()); // these receipts are lost
+                client.reconnect();
+            }
+            work();
+            member.machine.tick(round * 2_000L);
+            member.certify(member.history().network()).forEach(receipt -> client.onReceipt(receipt, nowNs));
+            assertEquals(round * limit, outcomes.size());
+        }
+    }
+
     private void loseTheSecondCommandForADay() {
         put(1);
         work();
