@@ -63,6 +63,11 @@ final class LedgerMember {
         return answers;
     }
 
+    void endEntry(final long timeMs) {
+        machine.endEntry(timeMs);
+        sign();
+    }
+
     void tick(final long timeMs) {
         machine.tick(timeMs);
         sign();

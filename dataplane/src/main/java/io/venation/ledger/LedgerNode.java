@@ -522,7 +522,8 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     }
 
     /**
-     * Applies an entry of the log of an epoch.
+     * Applies an entry of the log of an epoch. Send the answers, and then call {@link #endEntry}. Members that do not trust each other call
+     * {@link #endBlock} instead.
      *
      * @param epoch  of which this node is a member.
      * @param timeMs clock of the leader.
@@ -547,6 +548,26 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     }
 
     /**
+     * Makes a state if one is due after the last {@link #apply}. This can take milliseconds, for which the answers need not wait.
+     *
+     * @param epoch  of which this node is a member.
+     * @param timeMs of the entry.
+     */
+    public void endEntry(final Epoch epoch, final long timeMs) {
+        run(epoch, member -> member.endEntry(timeMs));
+    }
+
+    private void run(final Epoch epoch, final Consumer<LedgerMember> action) {
+        members.run(
+                epoch,
+                member -> {
+                    action.accept(member);
+                    return true;
+                },
+                false);
+    }
+
+    /**
      * Prepares the member of this node for the first entry of the log, which its cluster repeats after a restart.
      *
      * @param epoch of the member.
@@ -562,13 +583,7 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
      * @param timeMs clock of the leader.
      */
     public void tick(final Epoch epoch, final long timeMs) {
-        members.run(
-                epoch,
-                member -> {
-                    member.tick(timeMs);
-                    return true;
-                },
-                false);
+        run(epoch, member -> member.tick(timeMs));
     }
 
     /**
@@ -729,8 +744,7 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
      * them busy with wrong ones.
      */
     public boolean needsReceipts() {
-        final Epoch latest = protocol.history().latest();
-        return latest.trust() == Epoch.Trust.MEMBERS || !latest.members().contains(host.self());
+        return !protocol.history().latest().makesReceipts(host.self());
     }
 
     /**
@@ -776,13 +790,7 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     @Override
     public void onState(final LedgerState state, final Certificate certificate) {
         for (final LedgerMember each : members.all()) {
-            members.run(
-                    each.epoch(),
-                    member -> {
-                        member.certify();
-                        return true;
-                    },
-                    false);
+            run(each.epoch(), LedgerMember::certify);
         }
         if (members.get(protocol.history().latest()) == null && !postponesCopy()) {
             states.onState();

@@ -129,6 +129,7 @@ public class ModelLedger implements AutoCloseable {
                     if (answers == null) { // the node tries again when it calls start
                         return;
                     }
+                    site.node.endEntry(log.epoch, entry.timeMs);
                     if (isLeader() && world.isConnected(site.id, entry.sender.id)) {
                         answers.forEach(answer -> entry.sender.answer(log.epoch, answer));
                     }

@@ -129,6 +129,8 @@ public class ReplicatedStateMachine {
 
     private boolean isReceiptWanted;
     private boolean isStateUrgent;
+    /** Whether the last entry had commands of a client, and {@link #endEntry} has not followed yet. */
+    private boolean hasOpenEntry;
 
     /**
      * Creates a machine before the first entry of an epoch.
@@ -203,12 +205,23 @@ public class ReplicatedStateMachine {
         return plans.isClosed();
     }
 
-    /** Applies an entry, see below, that a node has signed. Only this node can use its clients. */
+    /**
+     * Applies an entry, see below, that a node has signed. Only this node can use its clients. If the entry has commands of a client, only
+     * {@link #endEntry} makes their state.
+     */
     List<Answer> apply(
             final long timeMs, final DirectBuffer entry, final int offset, final int length, final Digest node) {
         sender = node;
         passedCount++;
-        return apply(timeMs, entry, offset, length);
+        return execute(timeMs, entry, offset, length);
+    }
+
+    /** Makes a state if one is due after the last entry. */
+    void endEntry(final long timeMs) {
+        if (hasOpenEntry) {
+            hasOpenEntry = false;
+            makeStateIfDue(timeMs);
+        }
     }
 
     /**
@@ -222,6 +235,12 @@ public class ReplicatedStateMachine {
      *     happened: fetch and pin {@link #missingState}, then apply the same entry again.
      */
     public List<Answer> apply(final long timeMs, final DirectBuffer entry, final int offset, final int length) {
+        final List<Answer> answers = execute(timeMs, entry, offset, length);
+        endEntry(timeMs);
+        return answers;
+    }
+
+    private List<Answer> execute(final long timeMs, final DirectBuffer entry, final int offset, final int length) {
         final LogCommand content;
         try {
             content = frame.read(entry, offset, length);
@@ -237,7 +256,7 @@ public class ReplicatedStateMachine {
         }
         pass(timeMs);
         return switch (content) {
-            case final LogCommand.Batch commands -> apply(timeMs, commands);
+            case final LogCommand.Batch commands -> apply(commands);
             case final LogCommand.Register registration -> register(timeMs, registration);
             case final LogCommand.Candidate planned -> plan(timeMs, planned);
             case LogCommand.Accusation(final byte[] proof) -> {
@@ -501,7 +520,7 @@ public class ReplicatedStateMachine {
         clients.expire(logTimeMs);
     }
 
-    private List<Answer> apply(final long timeMs, final LogCommand.Batch commands) {
+    private List<Answer> apply(final LogCommand.Batch commands) {
         final ClientTable.Client client = clients.find(commands.client());
         if (client == null) {
             return Answer.of(Code.UNKNOWN_CLIENT, commands.client());
@@ -538,7 +557,7 @@ public class ReplicatedStateMachine {
         for (int i = (int) (client.last() + 1 - first); i < outcomes.size(); i++) {
             clients.add(client, new ClientTable.Result(outcomes.get(i), waiting.leaf(i)));
         }
-        makeStateIfDue(timeMs);
+        hasOpenEntry = true;
         return Answer.of(client.id, first, outcomes);
     }
 

@@ -137,6 +137,10 @@ final class LedgerService implements ClusteredService {
         for (int i = 0; isLeader && i < answers.size(); i++) {
             send(session, answers.get(i).encode(output, 0));
         }
+        if (isLeader && neededTimerMs <= timeMs) { // a state is due
+            cluster.idleStrategy().idle(1); // wakes the driver, which sends the answers meanwhile
+        }
+        run(() -> node.endEntry(epoch, timeMs));
         planTimer(timeMs);
         announcePlan();
     }
@@ -178,12 +182,7 @@ final class LedgerService implements ClusteredService {
 
     @Override
     public void onTimerEvent(final long correlationId, final long timeMs) {
-        call(() -> {
-            if (!isEnded) {
-                node.tick(epoch, timeMs);
-            }
-            return true;
-        });
+        run(() -> node.tick(epoch, timeMs));
         if (correlationId == timerId) {
             timerMs = Long.MAX_VALUE;
         }
@@ -199,6 +198,16 @@ final class LedgerService implements ClusteredService {
                 cluster.idleStrategy().idle();
             }
         }
+    }
+
+    /** Runs an action as {@link #call} does, unless the service has ended. */
+    private void run(final Runnable action) {
+        call(() -> {
+            if (!isEnded) {
+                action.run();
+            }
+            return true;
+        });
     }
 
     /** Runs an action between those of the ledger's thread. */
