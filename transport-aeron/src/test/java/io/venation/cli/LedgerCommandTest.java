@@ -19,6 +19,7 @@ import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
 import io.venation.transfer.Turns;
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses the ledger of real nodes. */
@@ -315,8 +317,13 @@ final class LedgerCommandTest {
         assertTrue(
                 plan.out().contains("keep these members off until the ledger is recovered: " + first + ", " + second),
                 plan::toString);
-        final String recovered = output(ledger("c", "recover", third, "--yes"));
-        assertTrue(recovered.matches("recovered at height \\d+\\. Members: " + third + "\n"), recovered);
+        final Map<String, Object> fields =
+                JSON.std.mapFrom(ledger("c", "recover", third, "--json").out());
+        assertEquals(false, fields.get("recovered"));
+        assertEquals(List.of(third), fields.get("members"));
+        assertEquals(List.of(first, second), fields.get("off"));
+        final String recovered = confirmRecovery("c", third);
+        assertTrue(recovered.matches("recovered at height \\d+\\. Members: " + third), recovered);
         assertEquals("round\n", output(ledger("d", "get", "shape", "--latest")));
         output(ledger("d", "put", "colour", "blue", "--if", "green"));
 
@@ -325,6 +332,39 @@ final class LedgerCommandTest {
         final String height = recovered.split(" ")[3].replace(".", "");
         final String inspected = output(CommandRun.of("inspect", proof + ""));
         assertTrue(inspected.contains("\nrecovered at height " + height + " by member "), inspected);
+    }
+
+    /** Answers the question of {@code recover} on a terminal. Returns the last line of the output. */
+    private String confirmRecovery(final String node, final String member) throws Exception {
+        if (!OS.LINUX.isCurrentOs()) {
+            return output(ledger(node, "recover", member, "--yes")).strip();
+        }
+        try (Forked recovery = Forked.start(
+                        TerminalTest.ON_A_TERMINAL, Map.of(), "ledger", "recover", member, "--dir", path(node) + "");
+                Writer keys = recovery.process().outputWriter()) {
+            recovery.waitFor(() -> recovery.out().contains("Recover the ledger? [y/N]"));
+            keys.write("y\n");
+            keys.flush();
+            return output(recovery.outcome()).strip().replaceFirst("(?s).*(?=recovered at height)", "");
+        }
+    }
+
+    /** Without the option, the founder looks for better members once a second. It would choose all three nodes during the reads. */
+    @Test
+    void shouldKeepItsMembersIfTheUserChoosesThem() throws Exception {
+        final Forked founder = start("a", "--members", "manual");
+        founder.waitFor(() -> founder.err().contains(" runs at "));
+        final VenationNode second = launch("b", address(), true);
+        launch("c", address(), true);
+        output(ledger("b", "put", "colour", "green"));
+        output(ledger("c", "put", "shape", "round"));
+        founder.waitFor(() -> second.ledger().state() != null);
+        final long startMs = second.ledger().state().logTimeMs();
+        founder.waitFor(() -> {
+            output(ledger("b", "get", "shape", "--latest"));
+            return second.ledger().state().logTimeMs() - startMs > 5_000;
+        });
+        assertEquals(1, memberCount("a"));
     }
 
     /** The nodes choose the members without help. */

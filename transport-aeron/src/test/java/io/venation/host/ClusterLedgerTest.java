@@ -3,6 +3,7 @@ package io.venation.host;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,6 +20,8 @@ import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.venation.aeron.FreePort;
 import io.venation.cli.CutNetwork;
+import io.venation.frame.LatticeFrame;
+import io.venation.hashing.Kernels;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerState;
 import io.venation.ledger.OrderedMap;
@@ -29,8 +32,12 @@ import io.venation.ledger.StateProof;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
+import io.venation.security.Relay;
 import io.venation.security.TrustedNode;
+import io.venation.store.MappedFrameStore;
 import io.venation.store.RootedStore;
+import io.venation.store.StoreListener;
+import io.venation.store.StoreOptions;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -40,10 +47,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -53,7 +63,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import jdk.jfr.Event;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
 import org.agrona.BitUtil;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
 import org.agrona.MutableDirectBuffer;
@@ -199,6 +215,118 @@ final class ClusterLedgerTest {
         assertArrayEquals(
                 CONDITION_FAILED,
                 submit(again, "blue", false).get(60, TimeUnit.SECONDS).result());
+    }
+
+    /** With Aeron's defaults, an answered command is only in the page cache. */
+    @Test
+    void shouldForceTheLogBeforeItAnswers() throws Exception {
+        final Path events = folder.resolve("events.jfr");
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.enable(Submission.class);
+            recording.start();
+            final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
+            for (int i = 0; i < 10; i++) {
+                final Submission submission = new Submission();
+                submission.begin();
+                put(node, "key " + i, false);
+                submission.commit();
+            }
+            recording.dump(events);
+        }
+        final List<RecordedEvent> all = RecordingFile.readAllEvents(events);
+        final List<RecordedEvent> submissions =
+                all.stream().filter(event -> !event.hasField("path")).toList();
+        assertEquals(10, submissions.size());
+        for (final RecordedEvent submission : submissions) {
+            assertTrue(forces(all, ".rec")
+                    .anyMatch(force -> force.getStartTime().isAfter(submission.getStartTime())
+                            && force.getEndTime().isBefore(submission.getEndTime())));
+        }
+        assertTrue(forces(all, "recording.log").findAny().isPresent(), "this file contains the terms of the leaders");
+    }
+
+    /** Lasts from the submission of a command to its outcome. */
+    private static final class Submission extends Event {}
+
+    private static Stream<RecordedEvent> forces(final List<RecordedEvent> events, final String nameEnd) {
+        return events.stream()
+                .filter(event -> event.hasField("path")
+                        && String.valueOf(event.getString("path")).endsWith(nameEnd));
+    }
+
+    /** A node that is killed leaves the frames of the states that it has not freed yet. */
+    @Test
+    void shouldFreeUnusedFramesAtTheStart() throws Exception {
+        final int port = FreePort.find(PORT_COUNT);
+        final VenationNode node = launch("a", port, null);
+        put(node, "blue", true);
+        node.close();
+        final Digest unused;
+        try (MappedFrameStore store = MappedFrameStore.open(
+                folder.resolve("a/ledger/store"), Kernels.select(), StoreOptions.DEFAULT, StoreListener.NONE)) {
+            final OrderedMap map = new OrderedMap(store);
+            map.set(new byte[1], new byte[1]);
+            unused = map.root();
+        }
+        final VenationNode again = launch("a", port, null);
+        assertNull(again.ledger().ownFrame(unused));
+        final byte[] key = "blue".getBytes(StandardCharsets.US_ASCII);
+        final LedgerState state = put(again, "green", true).receipt().state();
+        assertArrayEquals(key, again.ledger().map(state).get(key));
+    }
+
+    /** Commands, votes, receipts and the frames of states pass the lines. So does a hand-over to two new members. */
+    @Test
+    void shouldSendNoPlainText() throws Exception {
+        final String secret = "orders-of-2026.csv";
+        final List<AutoCloseable> lines = new ArrayList<>();
+        final List<Relay> relays = new ArrayList<>();
+        final List<byte[]> captured = Collections.synchronizedList(new ArrayList<>());
+        try {
+            for (final String name : List.of("a", "b", "c")) {
+                final int port = FreePort.find(PORT_COUNT);
+                final int linePort = FreePort.find(PORT_COUNT);
+                relays.add(new Relay(linePort, port).capture());
+                for (int i = 0; i < PORT_COUNT; i++) {
+                    lines.add(new DatagramLine(linePort + i, port + i, (datagram, output) -> {
+                        captured.add(datagram);
+                        output.send(datagram);
+                    }));
+                }
+                launch(
+                        name,
+                        nodes.isEmpty() ? null : nodes.getFirst().invite(DAY_MS),
+                        context -> context.listen("127.0.0.1:" + port).address("127.0.0.1:" + linePort));
+            }
+            put(nodes.getLast(), secret, true);
+            nodes.getFirst()
+                    .ledger()
+                    .replaceMembers(nodes.stream().map(VenationNode::id).toList());
+            final List<byte[]> secrets = new ArrayList<>(List.of(secret.getBytes(StandardCharsets.US_ASCII)));
+            for (final VenationNode node : nodes) {
+                awaitEpoch(node, 2);
+                secrets.add(put(node, secret + node.id(), true)
+                        .receipt()
+                        .state()
+                        .stateRoot()
+                        .toBytes());
+            }
+            nodes.forEach(VenationNode::close);
+
+            assertFalse(captured.isEmpty());
+            final List<byte[]> streams =
+                    relays.stream().flatMap(relay -> relay.captured().stream()).toList();
+            assertTrue(streams.stream().anyMatch(bytes -> bytes.length > LatticeFrame.LENGTH), "the copy of a state");
+            captured.addAll(streams);
+            for (final byte[] bytes : List.copyOf(captured)) {
+                secrets.forEach(each -> assertFalse(contains(bytes, each)));
+            }
+        } finally {
+            nodes.forEach(VenationNode::close);
+            CloseHelper.quietCloseAll(lines);
+            CloseHelper.quietCloseAll(relays);
+        }
     }
 
     /** Otherwise the log would grow for ever, and a restart would apply all of it. */
@@ -583,9 +711,11 @@ final class ClusterLedgerTest {
 
     private boolean hasOnDisk(final String name, final String protocol, final byte... part) throws IOException {
         final byte[] state = new NodeDirectory(folder.resolve(name), null).state(protocol);
-        return state != null
-                && new String(state, StandardCharsets.ISO_8859_1)
-                        .contains(new String(part, StandardCharsets.ISO_8859_1));
+        return state != null && contains(state, part);
+    }
+
+    private static boolean contains(final byte[] bytes, final byte... part) {
+        return new String(bytes, StandardCharsets.ISO_8859_1).contains(new String(part, StandardCharsets.ISO_8859_1));
     }
 
     /** The backup is from an earlier epoch, so the member begins the log of the current one again. It never answers. */
@@ -641,6 +771,57 @@ final class ClusterLedgerTest {
         final VenationNode fourth = launch("d", FreePort.find(PORT_COUNT), invitation);
         awaitEpoch(first, 3); // at once, and not after ten minutes
         assertTrue(first.ledger().epoch().members().contains(fourth.id().digest()));
+    }
+
+    /** Without the zones, the node with the lowest id would be the choice. */
+    @Test
+    void shouldChooseMembersInDifferentZones() throws Exception {
+        choosesMembers = true;
+        final VenationNode first = launchInZone("a", "east");
+        final VenationNode second = launchInZone("b", "west");
+        final VenationNode lost = launchInZone("c", "north");
+        awaitEpoch(first, 2);
+        final TreeMap<Digest, String> spares = new TreeMap<>();
+        for (final String name : List.of("d", "e")) {
+            spares.put(
+                    NodeDirectory.withoutPassword(folder.resolve(name))
+                            .keys()
+                            .key()
+                            .id()
+                            .digest(),
+                    name);
+        }
+        launchInZone(spares.firstEntry().getValue(), "east");
+        launchInZone(spares.lastEntry().getValue(), "north");
+        for (final VenationNode member : List.of(first, second)) {
+            final Set<Digest> candidates = ConcurrentHashMap.newKeySet();
+            Turns.until(() -> {
+                member.ledger()
+                        .survivors(
+                                node -> { // asks for the zone of each node that can keep the ledger
+                                    candidates.add(node);
+                                    return "";
+                                });
+                return spares.keySet().stream()
+                        .allMatch(node -> candidates.contains(node)
+                                && !member.zoneOf(node).isEmpty());
+            });
+        }
+        nodes.remove(lost);
+        lost.close();
+        remove(first, lost);
+        awaitEpoch(first, 3);
+        assertEquals(
+                Set.of(first.id().digest(), second.id().digest(), spares.lastKey()),
+                Set.copyOf(first.ledger().epoch().members()));
+    }
+
+    private VenationNode launchInZone(final String name, final String zone) throws IOException {
+        return launch(
+                name,
+                nodes.isEmpty() ? null : nodes.getFirst().invite(DAY_MS),
+                context ->
+                        context.listen("127.0.0.1:" + FreePort.find(PORT_COUNT)).zone(zone));
     }
 
     private void remove(final VenationNode node, final VenationNode removed) throws IOException {

@@ -1,6 +1,8 @@
 package io.venation.security;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -13,6 +15,8 @@ import org.agrona.CloseHelper;
 public final class Relay implements AutoCloseable {
     private final ServerSocket server;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+    private final List<ByteArrayOutputStream> captured = new CopyOnWriteArrayList<>();
+    private volatile boolean isCapturing;
     private volatile int target;
     private volatile CountDownLatch answers = new CountDownLatch(0);
 
@@ -25,6 +29,17 @@ public final class Relay implements AutoCloseable {
         server = new ServerSocket(port, 0, InetAddress.getLoopbackAddress());
         this.target = target;
         Thread.startVirtualThread(this::accept);
+    }
+
+    /** Keeps the bytes of all later connections. */
+    public Relay capture() {
+        isCapturing = true;
+        return this;
+    }
+
+    /** Returns the bytes of each direction of each connection so far. */
+    public List<byte[]> captured() {
+        return captured.stream().map(ByteArrayOutputStream::toByteArray).toList();
     }
 
     int port() {
@@ -74,9 +89,16 @@ public final class Relay implements AutoCloseable {
         }
     }
 
-    private static void copy(final Socket from, final Socket to) {
+    private void copy(final Socket from, final Socket to) {
+        final ByteArrayOutputStream kept = new ByteArrayOutputStream();
+        captured.add(kept);
+        final byte[] part = new byte[1 << 14];
         try {
-            from.getInputStream().transferTo(to.getOutputStream());
+            final InputStream input = from.getInputStream();
+            for (int length = input.read(part); length >= 0; length = input.read(part)) {
+                kept.write(part, 0, isCapturing ? length : 0);
+                to.getOutputStream().write(part, 0, length);
+            }
         } catch (final IOException e) {
             // closed
         }
