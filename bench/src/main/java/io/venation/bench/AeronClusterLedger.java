@@ -1,5 +1,6 @@
 package io.venation.bench;
 
+import io.venation.tuning.SocketBuffers;
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.aeron.archive.Archive;
@@ -30,7 +31,7 @@ import org.agrona.concurrent.IdleStrategy;
 
 /**
  * Uses a plain Aeron Cluster with a service that returns each command, for comparison. Each command is a message of its own, while a
- * client of Venation puts many into one. Term lengths, the MTU and fsyncs are those of Venation's clusters. As in Venation, the leader waits
+ * client of Venation puts many into one. Term lengths, the MTU, receive buffers and fsyncs are those of Venation's clusters. As in Venation, the leader waits
  * for both followers. Idle threads sleep for up to 0.1 ms. Timeouts are Aeron's defaults, and nothing is encrypted.
  */
 final class AeronClusterLedger implements MeasuredLedger {
@@ -131,11 +132,14 @@ final class AeronClusterLedger implements MeasuredLedger {
     }
 
     private static MediaDriver.Context driver(final Path memory) {
+        final int windowLength = SocketBuffers.grantedReceiveBytes(SocketBuffers.WANTED_BYTES);
         return new MediaDriver.Context()
                 .aeronDirectoryName(memory.resolve("driver").toString())
                 .threadingMode(ThreadingMode.SHARED)
                 .sharedIdleStrategy(idleStrategy())
                 .mtuLength(8_192)
+                .socketRcvbufLength(windowLength)
+                .initialWindowLength(windowLength)
                 .publicationTermBufferLength(64 << 10)
                 .ipcTermBufferLength(64 << 10);
     }

@@ -73,7 +73,7 @@ public final class BenchLedgerCommand implements VenationCommand {
             paramLabel = "N",
             defaultValue = "40",
             description =
-                    "Seconds of load before the measurements (default ${DEFAULT-VALUE}). If the members share two cores,"
+                    "Seconds of load before the measurements, twice as many with receipts (default ${DEFAULT-VALUE}). If the members share two cores,"
                             + " their JVMs compile for so long.")
     private int warmUpSeconds;
 
@@ -187,11 +187,11 @@ public final class BenchLedgerCommand implements VenationCommand {
                 final Path path =
                         Files.createDirectory(folder.resolve(each.getKey().replace(':', '-') + "-" + round));
                 try (MeasuredLedger ledger = each.getValue().run(path, port)) {
-                    warmUp(ledger, 0.25);
+                    warmUp(ledger, 0.75, 0.25);
                     measure(ledger, each.getKey(), round);
                     if (ledger instanceof final VenationLedger own) {
                         own.withReceipts(true);
-                        warmUp(ledger, 0.9); // a full window rarely runs the code that signs
+                        warmUp(ledger, 0.25, 1.75); // the code that signs runs only some hundred times a second
                         measure(own, each.getKey() + ", receipts", round);
                         if (trust == Epoch.Trust.NOBODY && own.trust() == trust && round == rounds - 1) {
                             measureFaults(own);
@@ -204,20 +204,24 @@ public final class BenchLedgerCommand implements VenationCommand {
         figures.forEach(this::row);
     }
 
-    /** Measures many commands at a time, and then one at a time. */
+    /** Measures one command at a time, as at the end of the warm-up. Then measures many at a time. */
     private void measure(final MeasuredLedger ledger, final String variant, final int round) {
         final Figure figure = figures.computeIfAbsent(variant, name -> new Figure(rounds));
-        figure.perSecond[round] = load.run(ledger, WINDOW, seconds, null);
         load.run(ledger, 1, seconds, figure.times);
+        figure.perSecond[round] = load.run(ledger, WINDOW, seconds, null);
         output.line("round %d: %-20s %,12.0f commands/s", round + 1, variant, figure.perSecond[round]);
     }
 
-    /** Uses a ledger as the measurements do, so that the JVMs compile the same methods. {@code aloneShare}, 0..1, is the part of the time
-     * with one command at a time. */
-    private void warmUp(final MeasuredLedger ledger, final double aloneShare) {
+    /**
+     * Uses a ledger as the measurements do, so that the JVMs compile the same methods.
+     *
+     * @param many  time with many commands at a time, in multiples of {@code --warm-up}.
+     * @param alone time with one command at a time, in the same unit.
+     */
+    private void warmUp(final MeasuredLedger ledger, final double many, final double alone) {
         if (warmUpSeconds > 0) {
-            load.run(ledger, WINDOW, warmUpSeconds * (1 - aloneShare), null);
-            load.run(ledger, 1, warmUpSeconds * aloneShare, null);
+            load.run(ledger, WINDOW, warmUpSeconds * many, null);
+            load.run(ledger, 1, warmUpSeconds * alone, null);
         }
     }
 
@@ -365,8 +369,8 @@ public final class BenchLedgerCommand implements VenationCommand {
         Thread.sleep(TimeUnit.SECONDS.toMillis(seconds));
         final double share = 100.0 * (ledger.processes().processorNs(1) - beforeNs) / (System.nanoTime() - startNs);
         row("idle member", "percent_of_a_core", share, String.format(Locale.ROOT, "%.0f %% of a core", share));
-        final double[] aloneMs = new double[seconds];
-        for (int i = 0; i < seconds; i++) {
+        final double[] aloneMs = new double[3 * seconds];
+        for (int i = 0; i < aloneMs.length; i++) {
             aloneMs[i] = write(ledger);
             Thread.sleep(PAUSE_MS);
         }
