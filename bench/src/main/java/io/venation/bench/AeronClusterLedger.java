@@ -1,6 +1,5 @@
 package io.venation.bench;
 
-import io.venation.tuning.SocketBuffers;
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.aeron.archive.Archive;
@@ -18,6 +17,7 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
 import io.venation.host.LowPriority;
 import io.venation.nativehash.ProcessDirectory;
+import io.venation.tuning.SocketBuffers;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;

@@ -73,8 +73,8 @@ public final class BenchLedgerCommand implements VenationCommand {
             paramLabel = "N",
             defaultValue = "40",
             description =
-                    "Seconds of load before the measurements, twice as many with receipts (default ${DEFAULT-VALUE}). If the members share two cores,"
-                            + " their JVMs compile for so long.")
+                    "Seconds of load before the measurements (default ${DEFAULT-VALUE}). The warm-up with receipts takes twice as long."
+                            + " If the members share two cores, their JVMs need this time to compile.")
     private int warmUpSeconds;
 
     @Option(
@@ -191,7 +191,7 @@ public final class BenchLedgerCommand implements VenationCommand {
                     measure(ledger, each.getKey(), round);
                     if (ledger instanceof final VenationLedger own) {
                         own.withReceipts(true);
-                        warmUp(ledger, 0.25, 1.75); // the code that signs runs only some hundred times a second
+                        warmUp(ledger, 0.25, 1.75); // the code that signs runs rarely, so the JVMs compile it late
                         measure(own, each.getKey() + ", receipts", round);
                         if (trust == Epoch.Trust.NOBODY && own.trust() == trust && round == rounds - 1) {
                             measureFaults(own);
@@ -215,13 +215,13 @@ public final class BenchLedgerCommand implements VenationCommand {
     /**
      * Uses a ledger as the measurements do, so that the JVMs compile the same methods.
      *
-     * @param many  time with many commands at a time, in multiples of {@code --warm-up}.
-     * @param alone time with one command at a time, in the same unit.
+     * @param windowFactor time with many commands at a time, in multiples of {@code --warm-up}.
+     * @param singleFactor time with one command at a time, in the same unit.
      */
-    private void warmUp(final MeasuredLedger ledger, final double many, final double alone) {
+    private void warmUp(final MeasuredLedger ledger, final double windowFactor, final double singleFactor) {
         if (warmUpSeconds > 0) {
-            load.run(ledger, WINDOW, warmUpSeconds * many, null);
-            load.run(ledger, 1, warmUpSeconds * alone, null);
+            load.run(ledger, WINDOW, warmUpSeconds * windowFactor, null);
+            load.run(ledger, 1, warmUpSeconds * singleFactor, null);
         }
     }
 

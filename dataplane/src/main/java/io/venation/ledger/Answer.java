@@ -76,6 +76,15 @@ public record Answer(Code code, long client, long first, List<Outcome> outcomes)
         return answers;
     }
 
+    /** Returns the mean bytes of an encoded outcome. */
+    int meanOutcomeLength() {
+        int resultBytes = 0;
+        for (final Outcome outcome : outcomes) {
+            resultBytes += outcome.result().length;
+        }
+        return OVERHEAD + resultBytes / Math.max(1, outcomes.size());
+    }
+
     /**
      * Encodes the answer.
      *

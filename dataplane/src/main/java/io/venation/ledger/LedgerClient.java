@@ -15,7 +15,7 @@ import org.agrona.DirectBuffer;
  * if the client sends it several times.
  *
  * <pre>
- *   submit ─► waiting commands ─► doWork: all that wait, in frames ─► Connection
+ *   submit ─► waiting commands ─► doWork: up to a limit, in frames ─► Connection
  *                    ▲                                                    │
  *              silence, new leader, new epoch: all again, in order   onAnswer, onReceipt
  * </pre>
@@ -34,13 +34,13 @@ public final class LedgerClient implements Ledger {
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(ClientTable.LIFE_MS) / 2;
 
     /**
-     * Most bytes of answers that the client expects at a time. The leader buffers so many for each client, and loses further ones. The client would
-     * then wait for {@link #SILENCE_NS}.
+     * Most bytes of outstanding answers. The leader of a cluster buffers half a term of them, and drops further ones. The client would repeat
+     * their commands only after {@link #SILENCE_NS}.
      */
-    static final int ANSWER_LIMIT = 64 << 10;
-    /** The same for receipts, which have another buffer. */
-    static final int RECEIPT_LIMIT = 1 << 20;
-    /** A receipt without its command is usually shorter than this. */
+    static final int ANSWER_BYTES_LIMIT = 64 << 10;
+    /** Most bytes of outstanding receipts. A node queues this amount for each peer, and drops further messages. */
+    static final int RECEIPT_BYTES_LIMIT = 1 << 20;
+    /** Estimated bytes of a receipt without its command. Long results and more than three members can exceed it. */
     static final int RECEIPT_OVERHEAD = 1 << 10;
 
     /** Sends frames to the members of the latest epoch. */
@@ -115,10 +115,10 @@ public final class LedgerClient implements Ledger {
     private long answered;
     /** Commands of {@link #waiting} that need not be sent at the moment. */
     private int sentCount;
-    /** Expected bytes of their receipts. */
-    private int receiptsLength;
+    /** Estimated bytes of the receipts for the first {@link #sentCount} commands. */
+    private int expectedReceiptBytes;
     /** Mean bytes of an outcome in the last answer. */
-    private int outcomeLength = Answer.OVERHEAD;
+    private int meanOutcomeLength = Answer.OVERHEAD;
     /** Commands of {@link #waiting} that were sent at least once. */
     private int triedCount;
 
@@ -184,7 +184,7 @@ public final class LedgerClient implements Ledger {
     /** Sends all commands again that have no outcome. Call this method after a change of the leader. */
     public void reconnect() {
         sentCount = 0;
-        receiptsLength = 0;
+        expectedReceiptBytes = 0;
         isRegistering = false;
         isRefused = false;
     }
@@ -283,22 +283,22 @@ public final class LedgerClient implements Ledger {
     private boolean sendNext() {
         final List<LogCommand.Command> commands = new ArrayList<>();
         int space = COMMAND_LIMIT + LogCommand.Command.OVERHEAD;
-        final int receiptLimit = makesReceipts() ? Integer.MAX_VALUE : RECEIPT_LIMIT;
-        int length = receiptsLength;
-        for (int i = sentCount; i < waiting.size() && i < ANSWER_LIMIT / outcomeLength; i++) {
+        final int receiptLimit = makesReceipts() ? Integer.MAX_VALUE : RECEIPT_BYTES_LIMIT;
+        int receiptBytes = expectedReceiptBytes;
+        for (int i = sentCount; i < waiting.size() && i < ANSWER_BYTES_LIMIT / meanOutcomeLength; i++) {
             final Submitted next = waiting.get(i);
             space -= LogCommand.Command.OVERHEAD + next.command.data().length;
-            if (space < 0 || length + next.receiptLength() > receiptLimit) {
+            if (space < 0 || receiptBytes + next.receiptLength() > receiptLimit) {
                 break;
             }
-            length += next.receiptLength();
+            receiptBytes += next.receiptLength();
             commands.add(next.command);
         }
         if (commands.isEmpty()
                 || !offer(new LogCommand.Batch(client, token, answered + sentCount + 1, answered, commands))) {
             return false;
         }
-        receiptsLength = length;
+        expectedReceiptBytes = receiptBytes;
         sentCount += commands.size();
         triedCount = Math.max(triedCount, sentCount);
         return true;
@@ -327,13 +327,10 @@ public final class LedgerClient implements Ledger {
             switch (answer.code()) {
                 case APPLIED -> {
                     isRefused = false;
-                    int length = 0;
+                    meanOutcomeLength = answer.meanOutcomeLength();
                     for (int i = 0; i < answer.outcomes().size(); i++) {
-                        length += answer.outcomes().get(i).result().length;
                         finish(answer.first() + i, answer.outcomes().get(i));
                     }
-                    outcomeLength = Answer.OVERHEAD
-                            + length / Math.max(1, answer.outcomes().size());
                     removeFinished(nowNs);
                 }
                 case UNKNOWN_CLIENT -> expire();
@@ -392,7 +389,7 @@ public final class LedgerClient implements Ledger {
 
     private void remove(final int count) {
         for (int i = 0; i < Math.min(count, sentCount); i++) {
-            receiptsLength -= waiting.get(i).receiptLength();
+            expectedReceiptBytes -= waiting.get(i).receiptLength();
         }
         waiting.subList(0, count).clear();
         sentCount = Math.max(0, sentCount - count);

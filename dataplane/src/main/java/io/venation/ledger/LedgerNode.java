@@ -522,8 +522,8 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     }
 
     /**
-     * Applies an entry of the log of an epoch. Send the answers, and then call {@link #endEntry}. Members that do not trust each other call
-     * {@link #endBlock} instead.
+     * Applies an entry of the log of an epoch. The caller sends the answers, and then calls {@link #endEntry}. If the members do not trust
+     * each other, the caller omits {@code endEntry}, and calls {@link #endBlock} after each block.
      *
      * @param epoch  of which this node is a member.
      * @param timeMs clock of the leader.
@@ -548,7 +548,7 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     }
 
     /**
-     * Makes a state if one is due after the last {@link #apply}. This can take milliseconds, for which the answers need not wait.
+     * Makes a state if one is due after the last {@link #apply}. This can take milliseconds, so send the answers first.
      *
      * @param epoch  of which this node is a member.
      * @param timeMs of the entry.

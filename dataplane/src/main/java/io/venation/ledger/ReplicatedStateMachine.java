@@ -129,7 +129,7 @@ public class ReplicatedStateMachine {
 
     private boolean isReceiptWanted;
     private boolean isStateUrgent;
-    /** Whether the last entry had commands of a client, and {@link #endEntry} has not followed yet. */
+    /** Whether {@link #endEntry} must check if a state is due. */
     private boolean hasOpenEntry;
 
     /**
@@ -206,8 +206,8 @@ public class ReplicatedStateMachine {
     }
 
     /**
-     * Applies an entry, see below, that a node has signed. Only this node can use its clients. If the entry has commands of a client, only
-     * {@link #endEntry} makes their state.
+     * Applies an entry that a node has signed. Only this node can use its clients. Unlike the public overload, this method makes no state
+     * after commands of a client. Call {@link #endEntry} or {@link #endBlock} for that.
      */
     List<Answer> apply(
             final long timeMs, final DirectBuffer entry, final int offset, final int length, final Digest node) {

@@ -220,7 +220,7 @@ final class LedgerClientTest {
         assertEquals(LedgerClient.COMMAND_COUNT_LIMIT, outcomes.size());
     }
 
-    /** The leader would lose the other answers. */
+    /** The leader drops answers that exceed its buffer. */
     @Test
     void shouldSendFewerCommandsIfTheirResultsAreLong() {
         put(0);
@@ -231,27 +231,28 @@ final class LedgerClientTest {
             put(i);
         }
         client.doWork(nowNs);
-        assertEquals(LedgerClient.ANSWER_LIMIT / (Answer.OVERHEAD + StateMachine.RESULT_LIMIT), answeredCount());
+        assertEquals(
+                LedgerClient.ANSWER_BYTES_LIMIT / (Answer.OVERHEAD + StateMachine.RESULT_LIMIT), queuedOutcomeCount());
 
         client.onAnswer(answers.removeFirst(), nowNs); // with short results
         client.doWork(nowNs);
-        assertEquals(client.waitingCount(), answeredCount());
+        assertEquals(client.waitingCount(), queuedOutcomeCount());
     }
 
-    private int answeredCount() {
+    private int queuedOutcomeCount() {
         return answers.stream().mapToInt(answer -> answer.outcomes().size()).sum();
     }
 
-    /** The leader would lose the other receipts. */
+    /** The leader drops receipts that exceed its queue. */
     @Test
     void shouldLimitTheReceiptsThatItExpects() {
         final byte[] command = OrderedMap.put(KEY, KEY);
-        final int limit = LedgerClient.RECEIPT_LIMIT / (LedgerClient.RECEIPT_OVERHEAD + command.length);
+        final int limit = LedgerClient.RECEIPT_BYTES_LIMIT / (LedgerClient.RECEIPT_OVERHEAD + command.length);
         for (int i = 0; i < 3 * limit; i++) {
             submit(true, command);
         }
         for (int round = 1; round <= 3; round++) {
-            if (round == 2) {
+            if (round == 2) { // after a reconnect, the whole limit is available again
                 work();
                 answers.clear();
                 member.machine.tick(1_000);

@@ -31,8 +31,8 @@ public final class WorkSignal implements AutoCloseable {
     private static final int TURN_LIMIT = 20;
 
     /**
-     * Most turns with work before the driver raises the signal. It sends or receives one datagram of a stream in each turn. If it woke the
-     * other threads each time, they would interrupt it, and the archive would force the log for a few datagrams only.
+     * Most turns with work before the driver raises the signal. In each turn, the driver sends or receives one datagram of a stream.
+     * After a signal in each turn, the other threads would interrupt the driver. The archive would also force the log more often.
      */
     static final int BURST_LIMIT = 64;
 
@@ -79,7 +79,10 @@ public final class WorkSignal implements AutoCloseable {
             }
         }
 
-        /** Raises the signal. This thread takes another turn before it sleeps, so it misses no signal of others. */
+        /**
+         * Raises the signal, and counts those of other threads as seen. This is safe: after work, {@link #turns} is above 0, so this thread
+         * looks for work again before it sleeps.
+         */
         private void endBurst() {
             burstTurns = 0;
             raise();

@@ -134,13 +134,16 @@ final class LedgerService implements ClusteredService {
             }
             answers = apply(timeMs, buffer, offset, length, sender);
         }
-        for (int i = 0; isLeader && i < answers.size(); i++) {
-            send(session, answers.get(i).encode(output, 0));
+        try {
+            if (isLeader) {
+                answers.forEach(answer -> send(session, answer.encode(output, 0)));
+                if (neededTimerMs <= timeMs) { // a state is due
+                    cluster.idleStrategy().idle(1); // reports work, so the driver wakes and sends the answers
+                }
+            }
+        } finally { // otherwise the leader could make other states than the followers
+            run(() -> node.endEntry(epoch, timeMs));
         }
-        if (isLeader && neededTimerMs <= timeMs) { // a state is due
-            cluster.idleStrategy().idle(1); // wakes the driver, which sends the answers meanwhile
-        }
-        run(() -> node.endEntry(epoch, timeMs));
         planTimer(timeMs);
         announcePlan();
     }

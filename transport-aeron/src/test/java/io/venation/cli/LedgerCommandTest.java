@@ -334,7 +334,7 @@ final class LedgerCommandTest {
         assertTrue(inspected.contains("\nrecovered at height " + height + " by member "), inspected);
     }
 
-    /** Answers the question of {@code recover} on a terminal. Returns the last line of the output. */
+    /** Answers the question of {@code recover} on a terminal. Other systems than Linux pass {@code --yes}. Returns the last line. */
     private String confirmRecovery(final String node, final String member) throws Exception {
         if (!OS.LINUX.isCurrentOs()) {
             return output(ledger(node, "recover", member, "--yes")).strip();
@@ -349,7 +349,7 @@ final class LedgerCommandTest {
         }
     }
 
-    /** Without the option, the founder looks for better members once a second. It would choose all three nodes during the reads. */
+    /** Without {@code --members manual}, the founder looks for better members once a second. It would choose all three nodes during the reads. */
     @Test
     void shouldKeepItsMembersIfTheUserChoosesThem() throws Exception {
         final Forked founder = start("a", "--members", "manual");

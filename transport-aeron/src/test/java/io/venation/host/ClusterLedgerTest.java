@@ -235,8 +235,9 @@ final class ClusterLedgerTest {
             recording.dump(events);
         }
         final List<RecordedEvent> all = RecordingFile.readAllEvents(events);
-        final List<RecordedEvent> submissions =
-                all.stream().filter(event -> !event.hasField("path")).toList();
+        final List<RecordedEvent> submissions = all.stream()
+                .filter(event -> event.getEventType().getName().equals(Submission.class.getName()))
+                .toList();
         assertEquals(10, submissions.size());
         for (final RecordedEvent submission : submissions) {
             assertTrue(forces(all, ".rec")
@@ -255,7 +256,7 @@ final class ClusterLedgerTest {
                         && String.valueOf(event.getString("path")).endsWith(nameEnd));
     }
 
-    /** A node that is killed leaves the frames of the states that it has not freed yet. */
+    /** A killed node leaves unreachable frames in its store. The test adds such a frame after a normal stop. */
     @Test
     void shouldFreeUnusedFramesAtTheStart() throws Exception {
         final int port = FreePort.find(PORT_COUNT);
@@ -276,7 +277,7 @@ final class ClusterLedgerTest {
         assertArrayEquals(key, again.ledger().map(state).get(key));
     }
 
-    /** Commands, votes, receipts and the frames of states pass the lines. So does a hand-over to two new members. */
+    /** The test captures all traffic of three nodes: commands, votes, receipts, frames of states, and a hand-over to two new members. */
     @Test
     void shouldSendNoPlainText() throws Exception {
         final String secret = "orders-of-2026.csv";
@@ -773,7 +774,7 @@ final class ClusterLedgerTest {
         assertTrue(first.ledger().epoch().members().contains(fourth.id().digest()));
     }
 
-    /** Without the zones, the node with the lowest id would be the choice. */
+    /** Without zones, the members would choose the spare node with the lowest id. */
     @Test
     void shouldChooseMembersInDifferentZones() throws Exception {
         choosesMembers = true;
@@ -798,7 +799,7 @@ final class ClusterLedgerTest {
             Turns.until(() -> {
                 member.ledger()
                         .survivors(
-                                node -> { // asks for the zone of each node that can keep the ledger
+                                node -> { // is called for each candidate that the member knows
                                     candidates.add(node);
                                     return "";
                                 });

@@ -96,7 +96,9 @@ public final class Relay implements AutoCloseable {
         try {
             final InputStream input = from.getInputStream();
             for (int length = input.read(part); length >= 0; length = input.read(part)) {
-                kept.write(part, 0, isCapturing ? length : 0);
+                if (isCapturing) {
+                    kept.write(part, 0, length);
+                }
                 to.getOutputStream().write(part, 0, length);
             }
         } catch (final IOException e) {
