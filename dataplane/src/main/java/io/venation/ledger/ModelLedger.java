@@ -129,7 +129,6 @@ public class ModelLedger implements AutoCloseable {
                     if (answers == null) { // the node tries again when it calls start
                         return;
                     }
-                    site.node.endEntry(log.epoch, entry.timeMs); // takes no simulated time, so it can come first
                     if (isLeader() && world.isConnected(site.id, entry.sender.id)) {
                         answers.forEach(answer -> entry.sender.answer(log.epoch, answer));
                     }

@@ -54,7 +54,6 @@ final class LedgerNodeTest implements Clusters {
     /** Ends the epoch. */
     private Runnable ready;
 
-    private Runnable afterAnswers = () -> {};
     private boolean hasNextLog;
     private LedgerNode node;
     private long timeMs;
@@ -96,16 +95,12 @@ final class LedgerNodeTest implements Clusters {
         }
         timeMs += 1_000;
         answers.addAll(node.apply(epoch, timeMs, entry, 0, length, founder));
-        afterAnswers.run();
-        node.endEntry(epoch, timeMs);
         return true;
     }
 
     private List<Answer> apply(final Digest sender, final DirectBuffer entry, final int length) {
         timeMs += 1_000;
-        final List<Answer> result = node.apply(founding.latest(), timeMs, entry, 0, length, sender);
-        node.endEntry(founding.latest(), timeMs);
-        return result;
+        return node.apply(founding.latest(), timeMs, entry, 0, length, sender);
     }
 
     @Override
@@ -142,18 +137,6 @@ final class LedgerNodeTest implements Clusters {
     public void force(final Runnable onDurable) {
         store.force();
         onDurable.run();
-    }
-
-    /** A state of a large map takes milliseconds. The first command after a pause would always wait for one. */
-    @Test
-    void shouldAnswerBeforeItMakesAState() {
-        start(OrderedMap::new);
-        put((byte) 1);
-        final long count = store.frameCount();
-        afterAnswers = () -> assertEquals(count, store.frameCount());
-        put((byte) 2);
-        assertEquals(2, receipts.size());
-        assertTrue(store.frameCount() > count);
     }
 
     /** After a restart, a member makes thousands of states before it reaches the one that the others have signed. */

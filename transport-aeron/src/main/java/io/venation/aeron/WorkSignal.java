@@ -24,11 +24,10 @@ public final class WorkSignal implements AutoCloseable {
     /** Longest sleep. Aeron's timers must run also without a signal. */
     static final long LONGEST_SLEEP_MS = 2;
 
-    /**
-     * Maximum number of turns without work before a busy thread sleeps. It is cheaper to let other threads run than to sleep and to be woken. With
-     * 0 in place of 20, a ledger on two cores accepts 0.6 times as many commands.
-     */
-    private static final int TURN_LIMIT = 20;
+    /** After a burst of this many turns of the driver, the node is busy. A single command needs fewer. */
+    static final int BUSY_TURNS = 8;
+    /** The node stays busy for this number of signals. */
+    static final int BUSY_SIGNALS = 64;
 
     /**
      * Most turns with work before the driver raises the signal. In each turn, the driver sends or receives one datagram of a stream.
@@ -40,6 +39,8 @@ public final class WorkSignal implements AutoCloseable {
     private final AtomicLong count = new AtomicLong();
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
     private final Selector sockets;
+    /** The node is busy until {@link #count} has this value. */
+    private volatile long busyCount;
 
     /** Waits for a signal. */
     @FunctionalInterface
@@ -54,10 +55,8 @@ public final class WorkSignal implements AutoCloseable {
         private int burstTurns;
         /** The value of {@link #count} before the current turn of the thread. */
         private long seen;
-        /** Grows with each turn that finds work, and halves with each sleep. So it is low at an idle node. */
-        private int busyTurns;
-        /** Further turns before the thread sleeps. */
-        private int turns;
+        /** Whether this thread takes another turn before it sleeps. */
+        private boolean hasWorked;
 
         SignalStrategy(final int burstLimit) {
             this.burstLimit = burstLimit;
@@ -68,8 +67,7 @@ public final class WorkSignal implements AutoCloseable {
         @Override
         public void idle(final int workCount) {
             if (workCount > 0) {
-                busyTurns = Math.min(busyTurns + 1, TURN_LIMIT);
-                turns = busyTurns;
+                hasWorked = true;
                 burstTurns++;
                 if (burstTurns == burstLimit) {
                     endBurst();
@@ -80,10 +78,13 @@ public final class WorkSignal implements AutoCloseable {
         }
 
         /**
-         * Raises the signal, and counts those of other threads as seen. This is safe: after work, {@link #turns} is above 0, so this thread
+         * Raises the signal, and counts those of other threads as seen. This is safe: {@link #hasWorked} is true, so this thread
          * looks for work again before it sleeps.
          */
         private void endBurst() {
+            if (burstTurns >= BUSY_TURNS) {
+                busyCount = count.get() + BUSY_SIGNALS;
+            }
             burstTurns = 0;
             raise();
             seen = count.get();
@@ -95,12 +96,13 @@ public final class WorkSignal implements AutoCloseable {
                 endBurst();
             }
             if (count.get() == seen) {
-                if (turns > 0) {
-                    turns--;
-                    Thread.yield();
+                if (hasWorked) {
+                    hasWorked = false;
+                    if (isBusy()) {
+                        Thread.yield();
+                    }
                     return;
                 }
-                busyTurns /= 2;
                 waiters.add(this);
                 if (count.get() == seen) {
                     sleep();
@@ -241,6 +243,14 @@ public final class WorkSignal implements AutoCloseable {
      */
     public Listener newListener(final Runnable action) {
         return new Listener(action);
+    }
+
+    /**
+     * Returns whether the threads yield once before they sleep. Under load, more work usually arrives meanwhile, which saves a sleep.
+     * Otherwise they sleep at once. If other processes use all cores, a thread that yields waits for milliseconds, but a woken one does not.
+     */
+    boolean isBusy() {
+        return count.get() < busyCount;
     }
 
     /** Returns the number of signals so far. */

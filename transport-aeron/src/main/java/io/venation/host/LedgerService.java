@@ -134,15 +134,8 @@ final class LedgerService implements ClusteredService {
             }
             answers = apply(timeMs, buffer, offset, length, sender);
         }
-        try {
-            if (isLeader) {
-                answers.forEach(answer -> send(session, answer.encode(output, 0)));
-                if (neededTimerMs <= timeMs) { // a state is due
-                    cluster.idleStrategy().idle(1); // reports work, so the driver wakes and sends the answers
-                }
-            }
-        } finally { // otherwise the leader could make other states than the followers
-            run(() -> node.endEntry(epoch, timeMs));
+        for (int i = 0; isLeader && i < answers.size(); i++) {
+            send(session, answers.get(i).encode(output, 0));
         }
         planTimer(timeMs);
         announcePlan();
@@ -185,7 +178,12 @@ final class LedgerService implements ClusteredService {
 
     @Override
     public void onTimerEvent(final long correlationId, final long timeMs) {
-        run(() -> node.tick(epoch, timeMs));
+        call(() -> {
+            if (!isEnded) {
+                node.tick(epoch, timeMs);
+            }
+            return true;
+        });
         if (correlationId == timerId) {
             timerMs = Long.MAX_VALUE;
         }
@@ -201,16 +199,6 @@ final class LedgerService implements ClusteredService {
                 cluster.idleStrategy().idle();
             }
         }
-    }
-
-    /** Runs an action as {@link #call} does, unless the service has ended. */
-    private void run(final Runnable action) {
-        call(() -> {
-            if (!isEnded) {
-                action.run();
-            }
-            return true;
-        });
     }
 
     /** Runs an action between those of the ledger's thread. */

@@ -1,6 +1,8 @@
 package io.venation.aeron;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.driver.MediaDriver;
 import java.io.IOException;
@@ -111,6 +113,24 @@ final class WorkSignalTest {
             driver.idle(1);
         }
         assertEquals(3, signal.count(), "the other threads also work during a long burst");
+    }
+
+    @Test
+    void shouldBeBusyOnlyAfterALongBurst() {
+        final IdleStrategy driver = signal.newDriverStrategy();
+        for (final int turnCount : new int[] {WorkSignal.BUSY_TURNS - 1, WorkSignal.BUSY_TURNS}) {
+            assertFalse(signal.isBusy());
+            for (int i = 0; i < turnCount; i++) {
+                driver.idle(1);
+            }
+            driver.idle(0);
+        }
+        assertTrue(signal.isBusy());
+
+        for (int i = 0; i < WorkSignal.BUSY_SIGNALS; i++) {
+            signal.raise();
+        }
+        assertFalse(signal.isBusy());
     }
 
     @Test
