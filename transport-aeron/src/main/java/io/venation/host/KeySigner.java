@@ -13,7 +13,8 @@ import java.util.function.Consumer;
  *
  * @param key     of the node.
  * @param thread  receives the results.
- * @param workers do the work.
+ * @param workers do the work. They must not run it before {@code sign} or {@code verify} returns. If they use {@code thread}, each result
+ *                precedes the next work. So a certificate does not wait for the check of a vote that it no longer needs.
  */
 record KeySigner(NodeKey key, NodeThread thread, Executor workers) implements Signer {
     private static final int HALF_LENGTH = 32;
@@ -27,7 +28,7 @@ record KeySigner(NodeKey key, NodeThread thread, Executor workers) implements Si
     public void sign(final Statement statement, final Consumer<Signature> onSigned) {
         workers.execute(() -> {
             final Signature signature = sign(key, statement);
-            thread.run(() -> onSigned.accept(signature));
+            thread.runAtOnce(() -> onSigned.accept(signature));
         });
     }
 
@@ -45,7 +46,7 @@ record KeySigner(NodeKey key, NodeThread thread, Executor workers) implements Si
             final Consumer<Boolean> onVerified) {
         workers.execute(() -> {
             final boolean isValid = signature.isOf(node, statement);
-            thread.run(() -> onVerified.accept(isValid));
+            thread.runAtOnce(() -> onVerified.accept(isValid));
         });
     }
 }

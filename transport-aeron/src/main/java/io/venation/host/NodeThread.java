@@ -72,6 +72,15 @@ final class NodeThread implements AutoCloseable {
         after(0, action);
     }
 
+    /** Runs an action at once if another action calls this method, and otherwise soon. */
+    void runAtOnce(final Runnable action) {
+        if (turn.isHeldByCurrentThread()) {
+            action.run();
+        } else {
+            run(action);
+        }
+    }
+
     /**
      * Runs an action soon, and passes on its result or its exception. An action can wait for the result of another one, which
      * then runs at once. If the node is closed, the result is an {@link IllegalStateException}.
