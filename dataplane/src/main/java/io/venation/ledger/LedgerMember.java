@@ -2,6 +2,7 @@ package io.venation.ledger;
 
 import io.venation.ledger.Answer.Code;
 import io.venation.node.Certificate;
+import io.venation.node.Host;
 import io.venation.receipt.Digest;
 import java.util.List;
 import java.util.NavigableMap;
@@ -30,6 +31,8 @@ final class LedgerMember {
     /** See {@link #hasAdvanced}. */
     private long lastHeight;
 
+    private long deferredNs;
+
     LedgerMember(
             final Epoch epoch,
             final ReplicatedStateMachine machine,
@@ -54,6 +57,7 @@ final class LedgerMember {
     /** Applies an entry, see {@link LedgerNode#apply}. Returns null if this node lacks the state with which the epoch begins. */
     List<Answer> apply(
             final long timeMs, final DirectBuffer entry, final int offset, final int length, final Digest sender) {
+        endEntry();
         final List<Answer> answers = machine.apply(timeMs, entry, offset, length, sender);
         if (!answers.isEmpty() && answers.getFirst().code() == Code.STATE_MISSING) {
             return states.fetch(machine.missingState()) ? apply(timeMs, entry, offset, length, sender) : null;
@@ -63,12 +67,25 @@ final class LedgerMember {
         return answers;
     }
 
-    void endEntry(final long timeMs) {
-        machine.endEntry(timeMs);
+    /** Makes and signs a deferred state. */
+    void endEntry() {
+        machine.endEntry();
         sign();
     }
 
+    /** Does the same between two entries, and adds the time to {@link #deferredNs}. */
+    void endEntry(final Host clock) {
+        final long startNs = clock.nanoTime();
+        endEntry();
+        deferredNs += clock.nanoTime() - startNs;
+    }
+
+    long deferredNs() {
+        return deferredNs;
+    }
+
     void tick(final long timeMs) {
+        endEntry();
         machine.tick(timeMs);
         sign();
     }

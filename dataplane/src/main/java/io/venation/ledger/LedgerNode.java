@@ -34,6 +34,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     private static final long REPEAT_MS = 1_000;
+    /** Time for the answers to reach the client. A state takes milliseconds, so the first command after a pause would wait for it. */
+    private static final long STATE_DELAY_MS = 2;
 
     private final Host host;
     private final LocalStore store;
@@ -522,8 +524,7 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     }
 
     /**
-     * Applies an entry of the log of an epoch. The caller sends the answers, and then calls {@link #endEntry}. If the members do not trust
-     * each other, the caller omits {@code endEntry}, and calls {@link #endBlock} after each block.
+     * Applies an entry of the log of an epoch.
      *
      * @param epoch  of which this node is a member.
      * @param timeMs clock of the leader.
@@ -543,18 +544,14 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
             final Digest sender) {
         return members.run(
                 epoch,
-                member -> member.apply(timeMs, entry, offset, length, sender),
+                member -> {
+                    final List<Answer> answers = member.apply(timeMs, entry, offset, length, sender);
+                    if (member.machine().isStateDeferred()) {
+                        host.after(STATE_DELAY_MS, () -> run(epoch, later -> later.endEntry(host)));
+                    }
+                    return answers;
+                },
                 List.of()); // or the epoch is over
-    }
-
-    /**
-     * Makes a state if one is due after the last {@link #apply}. This can take milliseconds, so send the answers first.
-     *
-     * @param epoch  of which this node is a member.
-     * @param timeMs of the entry.
-     */
-    public void endEntry(final Epoch epoch, final long timeMs) {
-        run(epoch, member -> member.endEntry(timeMs));
     }
 
     private void run(final Epoch epoch, final Consumer<LedgerMember> action) {
@@ -584,6 +581,17 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
      */
     public void tick(final Epoch epoch, final long timeMs) {
         run(epoch, member -> member.tick(timeMs));
+    }
+
+    /**
+     * Returns how long a member has worked on its log outside of {@link #apply} and {@link #tick}.
+     *
+     * @param epoch of the member.
+     * @return time in ns.
+     */
+    public long deferredNs(final Epoch epoch) {
+        final LedgerMember member = members.get(epoch);
+        return member == null ? 0 : member.deferredNs();
     }
 
     /**

@@ -129,8 +129,8 @@ public class ReplicatedStateMachine {
 
     private boolean isReceiptWanted;
     private boolean isStateUrgent;
-    /** Whether {@link #endEntry} must check if a state is due. */
-    private boolean hasOpenEntry;
+    /** Whether {@link #endEntry} must make a state. */
+    private boolean isStateDeferred;
 
     /**
      * Creates a machine before the first entry of an epoch.
@@ -206,8 +206,8 @@ public class ReplicatedStateMachine {
     }
 
     /**
-     * Applies an entry that a node has signed. Only this node can use its clients. Unlike the public overload, this method makes no state
-     * after commands of a client. Call {@link #endEntry} or {@link #endBlock} for that.
+     * Applies an entry that a node has signed. Only this node can use its clients. Unlike the public overload, this method can defer a
+     * state that no receipt needs. Call {@link #endEntry} before the next entry or timer.
      */
     List<Answer> apply(
             final long timeMs, final DirectBuffer entry, final int offset, final int length, final Digest node) {
@@ -216,11 +216,16 @@ public class ReplicatedStateMachine {
         return execute(timeMs, entry, offset, length);
     }
 
-    /** Makes a state if one is due after the last entry. */
-    void endEntry(final long timeMs) {
-        if (hasOpenEntry) {
-            hasOpenEntry = false;
-            makeStateIfDue(timeMs);
+    /** Returns whether the last entry has deferred its state. */
+    boolean isStateDeferred() {
+        return isStateDeferred;
+    }
+
+    /** Makes the state that the last entry has deferred, if there is one. The state does not depend on the time of this call. */
+    void endEntry() {
+        if (isStateDeferred) {
+            isStateDeferred = false;
+            makeState();
         }
     }
 
@@ -236,7 +241,7 @@ public class ReplicatedStateMachine {
      */
     public List<Answer> apply(final long timeMs, final DirectBuffer entry, final int offset, final int length) {
         final List<Answer> answers = execute(timeMs, entry, offset, length);
-        endEntry(timeMs);
+        endEntry();
         return answers;
     }
 
@@ -256,7 +261,7 @@ public class ReplicatedStateMachine {
         }
         pass(timeMs);
         return switch (content) {
-            case final LogCommand.Batch commands -> apply(commands);
+            case final LogCommand.Batch commands -> apply(timeMs, commands);
             case final LogCommand.Register registration -> register(timeMs, registration);
             case final LogCommand.Candidate planned -> plan(timeMs, planned);
             case LogCommand.Accusation(final byte[] proof) -> {
@@ -483,7 +488,7 @@ public class ReplicatedStateMachine {
      *     a new leader is behind, do not wait for more than a second.
      */
     public long tickMs() {
-        return height() > signedHeight() && !hasBlocks() ? stateMs + intervalMs() : Long.MAX_VALUE;
+        return height() > signedHeight() && !hasBlocks() && !isStateDeferred ? stateMs + intervalMs() : Long.MAX_VALUE;
     }
 
     /** Returns whether a state of members that do not trust each other has been postponed for too long, by a clock in ms since 1970. */
@@ -520,7 +525,7 @@ public class ReplicatedStateMachine {
         clients.expire(logTimeMs);
     }
 
-    private List<Answer> apply(final LogCommand.Batch commands) {
+    private List<Answer> apply(final long timeMs, final LogCommand.Batch commands) {
         final ClientTable.Client client = clients.find(commands.client());
         if (client == null) {
             return Answer.of(Code.UNKNOWN_CLIENT, commands.client());
@@ -557,7 +562,10 @@ public class ReplicatedStateMachine {
         for (int i = (int) (client.last() + 1 - first); i < outcomes.size(); i++) {
             clients.add(client, new ClientTable.Result(outcomes.get(i), waiting.leaf(i)));
         }
-        hasOpenEntry = true;
+        planState(timeMs);
+        if (isReceiptWanted) {
+            endEntry();
+        }
         return Answer.of(client.id, first, outcomes);
     }
 
@@ -592,12 +600,17 @@ public class ReplicatedStateMachine {
     }
 
     private void makeStateIfDue(final long timeMs) {
+        planState(timeMs);
+        endEntry();
+    }
+
+    private void planState(final long timeMs) {
         final long sinceMs = timeMs - stateMs;
         if (hasBlocks()) {
             return;
         }
         if (isStateUrgent || sinceMs < 0 || sinceMs >= intervalMs()) { // below 0, another leader has another clock
-            makeState();
+            isStateDeferred = true;
             stateMs = timeMs;
         }
     }

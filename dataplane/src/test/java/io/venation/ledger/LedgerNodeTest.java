@@ -31,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the founder of a ledger, whose log is in this process. */
 final class LedgerNodeTest implements Clusters {
@@ -137,6 +138,44 @@ final class LedgerNodeTest implements Clusters {
     public void force(final Runnable onDurable) {
         store.force();
         onDurable.run();
+    }
+
+    /** Members make a deferred state at different times, so it must not depend on what follows. */
+    @ParameterizedTest
+    @ValueSource(strings = {"entry", "timer"})
+    void shouldAnswerBeforeItMakesAState(final String next) {
+        final LedgerNodeTest idle = new LedgerNodeTest(); // with the same keys, because the seeds are the same
+        try {
+            for (final LedgerNodeTest each : List.of(this, idle)) {
+                each.start(OrderedMap::new);
+                each.put((byte) 1);
+                final long frameCount = each.store.frameCount();
+                each.putWithoutReceipt((byte) 2);
+                assertEquals(1, each.answers.size());
+                assertEquals(frameCount, each.store.frameCount());
+                assertEquals(Long.MAX_VALUE, each.node.tickMs(founding.latest()), "the state needs no timer");
+            }
+            final long height = answers.getFirst().outcomes().getFirst().height();
+            idle.world.run(10);
+            assertEquals(height, idle.node.state().height());
+
+            if (next.equals("entry")) {
+                timeMs -= 999; // too early for another state
+                putWithoutReceipt((byte) 3);
+            } else {
+                node.tick(founding.latest(), timeMs + 1);
+            }
+            world.run(10);
+            assertEquals(idle.node.state(), node.state());
+        } finally {
+            idle.close();
+        }
+    }
+
+    private void putWithoutReceipt(final byte... key) {
+        final byte[] command = OrderedMap.put(key, key);
+        node.submit(new UnsafeBuffer(command), 0, command.length, false, outcomes::add);
+        node.sendCommands();
     }
 
     /** After a restart, a member makes thousands of states before it reaches the one that the others have signed. */

@@ -88,7 +88,7 @@ final class PlantedLedgerBugsTest {
                 return super.machine(host, history, first, store, map, kernels);
             }
         }),
-        BEGINS_TWO_ATTEMPTS(41, () -> new LedgerScenario() {
+        BEGINS_TWO_ATTEMPTS(56, () -> new LedgerScenario() {
             @Override
             ReplicatedStateMachine machine(
                     final Host host,
@@ -151,7 +151,7 @@ final class PlantedLedgerBugsTest {
                 };
             }
         }),
-        CONTINUES_AS_AN_OLD_MEMBER_AFTER_A_RECOVERY(0, () -> new LedgerScenario() {
+        CONTINUES_AS_AN_OLD_MEMBER_AFTER_A_RECOVERY(2, () -> new LedgerScenario() {
             @Override
             List<Epoch> epochs(final List<Epoch> needed, final EpochHistory known) {
                 return known.epochs();

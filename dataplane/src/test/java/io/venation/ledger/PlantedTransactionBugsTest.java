@@ -67,7 +67,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         PUTS_A_LOCKED_KEY(
-                1,
+                8,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             private boolean isPut;
@@ -89,7 +89,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         LOCKS_NO_READS(
-                0,
+                4,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -123,7 +123,7 @@ final class PlantedTransactionBugsTest {
             }
         }),
         ACCEPTS_THE_RECEIPT_OF_ANOTHER_TRANSACTION(
-                0,
+                2,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override

@@ -95,7 +95,7 @@ final class LedgerService implements ClusteredService {
 
     /** Returns how long it took to apply the log. A restart takes about as long. Call this method on the thread of the ledger. */
     long appliedNs() {
-        return appliedNs;
+        return appliedNs + node.deferredNs(epoch);
     }
 
     /** Returns the length of the log in bytes. Any thread. */

@@ -71,7 +71,7 @@ public record LedgerExamples(
             final int answerLength = machine.apply(timeMs, new UnsafeBuffer(entry), 0, length, founder)
                     .getFirst()
                     .encode(answer, 0);
-            machine.endEntry(timeMs);
+            machine.endEntry();
             return Arrays.copyOf(answer.byteArray(), answerLength);
         }
 
