@@ -34,7 +34,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     private static final long REPEAT_MS = 1_000;
-    /** Time for the answers to reach the client. A state takes milliseconds, so the first command after a pause would wait for it. */
+    /** Delay of a deferred state, so that the answers reach the client first. Otherwise the first command after a pause would wait for it. */
     private static final long STATE_DELAY_MS = 2;
 
     private final Host host;
@@ -584,7 +584,7 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     }
 
     /**
-     * Returns how long a member has worked on its log outside of {@link #apply} and {@link #tick}.
+     * Returns how long a member has spent on deferred states between entries.
      *
      * @param epoch of the member.
      * @return time in ns.

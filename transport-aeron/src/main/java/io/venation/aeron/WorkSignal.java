@@ -24,14 +24,14 @@ public final class WorkSignal implements AutoCloseable {
     /** Longest sleep. Aeron's timers must run also without a signal. */
     static final long LONGEST_SLEEP_MS = 2;
 
-    /** After a burst of this many turns of the driver, the node is busy. A single command needs fewer. */
+    /** After a burst of this many turns of the driver, the node is busy. A single command needs fewer turns. */
     static final int BUSY_TURNS = 8;
     /** The node stays busy for this number of signals. */
     static final int BUSY_SIGNALS = 64;
 
     /**
      * Most turns with work before the driver raises the signal. In each turn, the driver sends or receives one datagram of a stream.
-     * After a signal in each turn, the other threads would interrupt the driver. The archive would also force the log more often.
+     * If it raised the signal in each turn, the other threads would interrupt it. The archive would also force the log more often.
      */
     static final int BURST_LIMIT = 64;
 
@@ -246,8 +246,8 @@ public final class WorkSignal implements AutoCloseable {
     }
 
     /**
-     * Returns whether the threads yield once before they sleep. Under load, more work usually arrives meanwhile, which saves a sleep.
-     * Otherwise they sleep at once. If other processes use all cores, a thread that yields waits for milliseconds, but a woken one does not.
+     * Returns whether a thread yields before its extra turn after work. Under load, more work usually arrives meanwhile. This saves a sleep.
+     * Without load, a yield can cost milliseconds if other processes use all cores.
      */
     boolean isBusy() {
         return count.get() < busyCount;

@@ -164,6 +164,9 @@ final class LedgerService implements ClusteredService {
     /** Sends an answer, or loses it if the client is slow. */
     private void send(final ClientSession session, final int length) {
         boolean isSent = session.offer(output, 0, length) >= 0;
+        if (!isSent && !slowSessions.contains(session.id())) {
+            cluster.idleStrategy().idle(1); // reports work, so the driver wakes and sends the earlier answers
+        }
         final long startNs = System.nanoTime();
         while (!isSent && !slowSessions.contains(session.id()) && System.nanoTime() - startNs < OFFER_NS) {
             cluster.idleStrategy().idle();
