@@ -47,6 +47,9 @@ final class ProvisionalWritesTest {
     /** Nodes whose provisional writes never reach the ledger from them. */
     private final Set<Digest> unanswered = new HashSet<>();
 
+    /** Provisional writes for which the ledger has answered. */
+    private int outcomeCount;
+
     /** Number of pins until the disk of the first node is full. */
     private int pinRoom = Integer.MAX_VALUE;
 
@@ -72,7 +75,10 @@ final class ProvisionalWritesTest {
                                         senders.add(host.self());
                                         return unanswered.contains(host.self())
                                                 ? 0
-                                                : client.submit(command, offset, length, withReceipt, then);
+                                                : client.submit(command, offset, length, withReceipt, outcome -> {
+                                                    outcomeCount++;
+                                                    then.accept(outcome);
+                                                });
                                     });
                         }
                     });
@@ -240,14 +246,15 @@ final class ProvisionalWritesTest {
         writeMany(3_000);
         world.run(2_000);
         world.divide(Map.of());
-        await(() -> certified(node(4)).size() > 1);
 
-        silent.clear();
-
-        await(() -> {
-            assertEquals(0, node(2).provisionalWrites().waitingCount());
-            return certified(node(4)).size() > 2_500;
-        });
+        // The model loses answers. A merge then pauses for a second, and does not count as running.
+        for (final int endCount = outcomeCount + 2_500; outcomeCount < endCount; ) {
+            final int count = outcomeCount;
+            await(() -> outcomeCount > count);
+            final long before = world.messageCount();
+            node(1).provisionalWrites().onMessage(nodes.get(1), new BranchMessage.Want(VectorClock.EMPTY));
+            assertEquals(before, world.messageCount());
+        }
     }
 
     @Test
