@@ -31,8 +31,9 @@ import org.agrona.concurrent.IdleStrategy;
 
 /**
  * Uses a plain Aeron Cluster with a service that returns each command, for comparison. Each command is a message of its own, while a
- * client of Venation puts many into one. Term lengths, the MTU, receive buffers and fsyncs are those of Venation's clusters. As in Venation, the leader waits
- * for both followers. Idle threads sleep for up to 0.1 ms. Timeouts are Aeron's defaults, and nothing is encrypted.
+ * client of Venation puts many into one. Term lengths, the MTU, receive buffers and fsyncs are those of Venation's clusters.
+ * As in Venation, the leader waits for both followers. Idle threads sleep for up to 0.1 ms. Timeouts are Aeron's defaults, and nothing is
+ * encrypted.
  */
 final class AeronClusterLedger implements MeasuredLedger {
     private static final int MEMBER_COUNT = 3;
