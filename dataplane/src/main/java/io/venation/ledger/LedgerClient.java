@@ -34,8 +34,8 @@ public final class LedgerClient implements Ledger {
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(ClientTable.LIFE_MS) / 2;
 
     /**
-     * Most bytes of outstanding answers. The leader of a cluster buffers half a term of them, and drops further ones. The client would repeat
-     * their commands only after {@link #SILENCE_NS}.
+     * Most bytes of outstanding answers. It is the size of the leader's buffer for a client: half a term of the egress stream. The leader
+     * drops further answers, and the client repeats their commands only after {@link #SILENCE_NS}.
      */
     static final int ANSWER_BYTES_LIMIT = 64 << 10;
     /** Most bytes of outstanding receipts. A node queues this amount for each peer, and drops further messages. */

@@ -31,6 +31,7 @@ final class LedgerMember {
     /** See {@link #hasAdvanced}. */
     private long lastHeight;
 
+    /** Time spent on deferred states between entries. A restart makes these states again, so the time counts for the limit of the log. */
     private long deferredNs;
 
     LedgerMember(
@@ -73,7 +74,7 @@ final class LedgerMember {
         sign();
     }
 
-    /** Does the same between two entries, and adds the time to {@link #deferredNs}. */
+    /** Makes and signs a deferred state, and adds the duration to {@link #deferredNs}. For calls between two entries. */
     void endEntry(final Host clock) {
         final long startNs = clock.nanoTime();
         endEntry();

@@ -247,7 +247,8 @@ final class ProvisionalWritesTest {
         world.run(2_000);
         world.divide(Map.of());
 
-        // The model loses answers. A merge then pauses for a second, and does not count as running.
+        // If the model loses an answer, the node pauses for a second, and then answers requests. So each request
+        // follows an outcome.
         for (final int endCount = outcomeCount + 2_500; outcomeCount < endCount; ) {
             final int count = outcomeCount;
             await(() -> outcomeCount > count);

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
  *
  * @param key     of the node.
  * @param thread  receives the results.
- * @param workers do the work. They must not run it before {@code sign} or {@code verify} returns. If they use {@code thread}, each result
- *                precedes the next work. So a certificate does not wait for the check of a vote that it no longer needs.
+ * @param workers do the work. They must not run it before {@code sign} or {@code verify} returns. If they run it on {@code thread}, the
+ *                signer reports the result at once. So the leader counts a vote before it checks the next one.
  */
 record KeySigner(NodeKey key, NodeThread thread, Executor workers) implements Signer {
     private static final int HALF_LENGTH = 32;
