@@ -44,7 +44,7 @@ final class LongTestsTest {
         }
         assertEquals(
                 longer,
-                new TreeSet<>(
-                        found(".github/LONG-TESTS.md", "(?m)^\\| `(\\w+)` \\|").toList()));
+                new TreeSet<>(found(".github/LONG-TESTS.md", "(?m)^\\| `(\\w+)(?:#\\w+)?` \\|")
+                        .toList()));
     }
 }

@@ -12,20 +12,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(1_800)
 final class TryCommandTest {
-    private static final int SECONDS = Integer.getInteger("venation.try.seconds", 5);
-
     @Test
     void shouldBreakANetworkAsTold() throws Exception {
         final CommandRun run = Forked.withInput("""
@@ -190,20 +184,6 @@ final class TryCommandTest {
                 """, run.err());
     }
 
-    /** {@code .ci/run} does the same for 20 s. */
-    @ParameterizedTest
-    @CsvSource({"ledger, 200", "cut, 200", "strangers, 200", "bank, 200", "network, 300"})
-    @EnabledIfSystemProperty(named = "venation.try.seconds", matches = ".+")
-    @Timeout(value = 2, unit = TimeUnit.HOURS)
-    void shouldSurviveHundredsOfFaults(final String scenario, final int wantedCount) throws Exception {
-        for (int faultCount = 0; faultCount < wantedCount; ) {
-            final CommandRun run = Forked.withInput(
-                    new byte[0], "try", scenario, "--port", "0", "--seconds", String.valueOf(SECONDS), "--json");
-            assertEquals(0, run.exitCode(), run::toString);
-            faultCount += (int) JSON.std.mapFrom(run.out()).get("faults");
-        }
-    }
-
     @Test
     void shouldProveALieAsTold() throws Exception {
         final CommandRun run = Forked.withInput("""
@@ -303,16 +283,14 @@ final class TryCommandTest {
         assertEquals("<p>Hello", Files.readString(folder.resolve("site-copy/index.html")));
     }
 
-    /** {@code .ci/run} does the same for 20 s. */
+    /** {@code .ci/run} does the same for 20 s, and {@link TryFaultsTest} for hundreds of faults. */
     @Test
     void shouldSurviveFaults() throws Exception {
-        final CommandRun run = Forked.withInput(
-                new byte[0], "try", "nodes", "--port", "0", "--seconds", String.valueOf(SECONDS), "--json");
+        final CommandRun run = Forked.withInput(new byte[0], "try", "nodes", "--port", "0", "--seconds", "5", "--json");
         assertEquals(0, run.exitCode(), run::toString);
         final Map<String, Object> result = JSON.std.mapFrom(run.out());
         assertEquals(true, result.get("ok"), run::toString);
         assertTrue((int) result.get("messages") > 0, run::toString);
-        assertTrue(SECONDS < 1_200 || (int) result.get("faults") >= 300, run::toString);
     }
 
     /** The password is for the keys of the user, not for those of the trial. */
