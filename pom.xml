@@ -41,6 +41,7 @@
     <module.name>io.venation.${project.artifactId}</module.name>
     <venation.root>${maven.multiModuleProjectDirectory}</venation.root>
     <agrona.version>2.4.1</agrona.version>
+    <!-- CommitGuard uses private fields of aeron-cluster -->
     <aeron.version>1.51.0</aeron.version>
     <chronicle.version>2026.4</chronicle.version>
     <sbe.version>1.38.1</sbe.version>

@@ -46,7 +46,7 @@ final class EpochMember implements AutoCloseable {
     private static final String MESSAGE_TERM_LENGTH = "128k";
 
     /** Small, because the driver pauses the running cluster while it allocates the three terms of a new log. */
-    private static final String LOG_TERM_LENGTH = "1m";
+    static final int LOG_TERM_LENGTH = 1 << 20;
 
     private static final long HEARTBEAT_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long CANVASS_NS = TimeUnit.SECONDS.toNanos(5);
@@ -111,8 +111,9 @@ final class EpochMember implements AutoCloseable {
         // On a full disk, a failed start leaves an empty file. Aeron cannot open it.
         IoUtil.delete(marks, true);
         final Aeron aeron = site.connect();
-        final EpochClock clock = aeron.context().epochClock();
+        final EpochClock clock = aeron.context().epochClock(); // that of the system can jump
         final ConsensusModule.Context context = new ConsensusModule.Context();
+        final CommitGuard guard = new CommitGuard(context, clock);
         module = ConsensusModule.launch(context.clusterId(streams.clusterId(epoch))
                 .clusterMemberId(members.indexOf(site.node()))
                 .clusterMembers(IntStream.range(0, members.size())
@@ -146,7 +147,8 @@ final class EpochMember implements AutoCloseable {
                 .electionTimeoutNs(ELECTION_NS)
                 .electionStatusIntervalNs(ELECTION_STATUS_NS)
                 .random(new NominationDelay(isNew))
-                .clusterClock(clock::time) // that of the system can jump
+                .clusterClock(guard)
+                .threadFactory(guard)
                 .epochClock(clock)
                 .idleStrategySupplier(site::newIdleStrategy)
                 .terminationHook(onEnd)
@@ -199,9 +201,9 @@ final class EpochMember implements AutoCloseable {
     /**
      * Counts an error of the module. Returns whether the present election cannot succeed.
      *
-     * <p>Aeron repeats an election from the committed position. It can commit a wrong position, if a former leader returns with a
-     * log that differs (<a href="https://github.com/aeron-io/aeron/pull/2147">Aeron 2147</a>). A new start applies the log from its
-     * beginning.
+     * <p>Aeron repeats an election from the committed position. This position can be beyond the end of the log: a leader can commit
+     * the event of its term without a majority (see {@link CommitGuard#limit}), and the next leader removes it. A new start applies the
+     * log from its beginning.
      */
     private boolean hasElectionFailed(final ConsensusModule.Context context) {
         final boolean isElecting = ElectionState.get(context.electionStateCounter()) != ElectionState.CLOSED;

@@ -392,10 +392,7 @@ final class ClusterLedgerTest {
         errors.clear(); // it can fail again before there is space
     }
 
-    /**
-     * Aeron counts the log of a former leader as a copy, although its end differs. So the committed position can be wrong. Here it is
-     * in the last entry, or behind it. No election succeeds from there.
-     */
+    /** No election succeeds from a committed position that is in the last entry, or beyond it. */
     @ParameterizedTest
     @ValueSource(longs = {-32, 32})
     void shouldStartAMemberAgainAfterAWrongCommit(final long difference) throws Exception {

@@ -1,0 +1,301 @@
+package io.venation.host;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.aeron.Aeron;
+import io.aeron.AeronCounters;
+import io.aeron.Publication;
+import io.aeron.archive.status.RecordingPos;
+import io.aeron.cluster.ElectionState;
+import io.aeron.cluster.NodeStateFile;
+import io.aeron.cluster.RecordingLog;
+import io.aeron.cluster.codecs.BooleanType;
+import io.aeron.cluster.codecs.CanvassPositionEncoder;
+import io.aeron.cluster.codecs.MessageHeaderDecoder;
+import io.aeron.cluster.codecs.MessageHeaderEncoder;
+import io.aeron.cluster.codecs.NewLeadershipTermEncoder;
+import io.aeron.cluster.codecs.NewLeadershipTermEventDecoder;
+import io.aeron.cluster.codecs.RequestVoteEncoder;
+import io.aeron.cluster.service.Cluster;
+import io.aeron.cluster.service.ClusterCounters;
+import io.aeron.cluster.service.ClusterMarkFile;
+import io.aeron.logbuffer.FrameDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.venation.cli.CutNetwork;
+import io.venation.ledger.Epoch;
+import io.venation.ledger.LedgerState;
+import io.venation.ledger.OrderedMap;
+import io.venation.ledger.Outcome;
+import io.venation.security.KeyDirectory;
+import io.venation.transfer.Turns;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.agrona.BitUtil;
+import org.agrona.CloseHelper;
+import org.agrona.SemanticVersion;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.CountersReader;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Brings real members into the situations that {@link CommitGuard} corrects. These last only for moments if they occur by themselves. So the
+ * tests send some messages of the election in the name of another member.
+ */
+@Timeout(120)
+final class CommitGuardTest {
+    private static final int PORT_COUNT = 5;
+    private static final int MEMBER_COUNT = 3;
+    private static final byte[] DONE = {OrderedMap.DONE};
+
+    @TempDir
+    private Path folder;
+
+    private final List<VenationNode> nodes = new ArrayList<>();
+    private CutNetwork network;
+    private Epoch epoch;
+
+    /** Watches the consensus module of a node, and sends it messages. */
+    private final class Probe implements AutoCloseable {
+        private final Path log;
+        private final Aeron aeron;
+        private final CountersReader counters;
+        private final Publication consensus;
+        private final UnsafeBuffer message = new UnsafeBuffer(new byte[128]);
+        /** Id of another member in the cluster. */
+        private final int otherId;
+
+        Probe(final int index) throws Exception {
+            log = log(index);
+            final Path link = log.resolve(ClusterMarkFile.LINK_FILENAME);
+            Turns.until(() -> link.toFile().length() > 0);
+            final Path driver = Path.of(Files.readString(link)).getParent().resolveSibling("aeron");
+            aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.toString()));
+            counters = aeron.countersReader();
+            consensus = aeron.addExclusivePublication(
+                    ClusterSite.channel(nodes.get(index).id().name(), ClusterSite.PORT, "64k"),
+                    ClusterStreams.MAIN.id(ClusterStreams.Stream.CONSENSUS, epoch));
+            Turns.until(consensus::isConnected);
+            otherId = (epoch.members().indexOf(nodes.get(index).id().digest()) + 1) % MEMBER_COUNT;
+        }
+
+        private long counter(final int typeId) {
+            return counters.getCounterValue(
+                    ClusterCounters.find(counters, typeId, ClusterStreams.MAIN.clusterId(epoch)));
+        }
+
+        long term() {
+            return counter(AeronCounters.CLUSTER_LEADERSHIP_TERM_ID_TYPE_ID);
+        }
+
+        long committed() {
+            return counter(AeronCounters.CLUSTER_COMMIT_POSITION_TYPE_ID);
+        }
+
+        /** Returns the length of the log on disk, or -1 if the member has stopped to record it. */
+        long recorded(final long recordingId) {
+            final int id = RecordingPos.findCounterIdByRecording(counters, recordingId, Aeron.NULL_VALUE);
+            return id < 0 ? -1 : counters.getCounterValue(id);
+        }
+
+        boolean leads() {
+            return counter(AeronCounters.CLUSTER_NODE_ROLE_TYPE_ID) == Cluster.Role.LEADER.code()
+                    && counter(AeronCounters.CLUSTER_ELECTION_STATE_TYPE_ID) == ElectionState.CLOSED.code();
+        }
+
+        RecordingLog.Entry lastTerm() {
+            try (RecordingLog terms = new RecordingLog(log.toFile(), false)) {
+                return terms.findLastTerm();
+            }
+        }
+
+        /** Makes this member vote for another one, which never learns of it. */
+        void vote(final long term) throws Exception {
+            new RequestVoteEncoder()
+                    .wrapAndApplyHeader(message, 0, new MessageHeaderEncoder())
+                    .logLeadershipTermId(term - 1)
+                    .logPosition(Long.MAX_VALUE)
+                    .candidateTermId(term)
+                    .candidateMemberId(otherId);
+            try (NodeStateFile state = new NodeStateFile(log.toFile(), false, 0)) {
+                Turns.until(() -> send() > 0 && state.candidateTerm().candidateTermId() >= term);
+            }
+        }
+
+        /** Sends the message. Returns the new position of the stream, or a negative number. */
+        long send() {
+            return consensus.offer(message);
+        }
+
+        @Override
+        public void close() {
+            aeron.close();
+        }
+    }
+
+    @AfterEach
+    void close() {
+        nodes.forEach(VenationNode::close);
+        CloseHelper.close(network);
+    }
+
+    private Path log(final int index) {
+        return folder.resolve(index + "/ledger/epoch-" + epoch.number() + "-" + epoch.attempt());
+    }
+
+    private VenationNode launch(final int index, final Invitation invitation) throws IOException {
+        final Path directory = folder.resolve(String.valueOf(index));
+        return VenationNode.launch(new NodeContext(
+                        new NodeDirectory(directory, new KeyDirectory(NodeDirectory.keysIn(directory), new char[0])))
+                .listen(network.listen(index + 1))
+                .address(network.address(index + 1))
+                .invitation(invitation)
+                .ledger(OrderedMap::new)
+                .onError(_ -> {})); // each test disturbs the members
+    }
+
+    /** Launches three nodes, and makes them the members of epoch 2. */
+    private void launchMembers() throws Exception {
+        network = new CutNetwork(MEMBER_COUNT, 0, PORT_COUNT);
+        for (int i = 0; i < MEMBER_COUNT; i++) {
+            nodes.add(launch(i, i == 0 ? null : nodes.getFirst().invite(TimeUnit.DAYS.toMillis(1))));
+        }
+        final ClusterLedger first = nodes.getFirst().ledger();
+        first.replaceMembers(nodes.stream().map(VenationNode::id).toList());
+        for (final VenationNode node : nodes) {
+            Turns.until(() -> node.ledger().state() instanceof final LedgerState state && state.epoch() == 2);
+            put(node, node.id().name());
+        }
+        epoch = first.epoch();
+    }
+
+    private int leader() throws Exception {
+        for (int i = 0; ; i = (i + 1) % MEMBER_COUNT) {
+            try (Probe member = new Probe(i)) {
+                if (member.leads()) {
+                    return i;
+                }
+            }
+        }
+    }
+
+    private static CompletableFuture<Outcome> submit(final VenationNode node, final String key) {
+        final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        final byte[] command = OrderedMap.putIfAbsent(key.getBytes(StandardCharsets.US_ASCII), new byte[1_000]);
+        assertTrue(node.ledger().submit(new UnsafeBuffer(command), 0, command.length, false, outcome::complete) >= 0);
+        return outcome;
+    }
+
+    private static void put(final VenationNode node, final String key) throws Exception {
+        assertArrayEquals(DONE, submit(node, key).get().result());
+    }
+
+    /** A former leader returns with a long log of its own term, and the third member is cut off. */
+    @Test
+    void shouldNotCountTheLogOfAFormerLeader() throws Exception {
+        launchMembers();
+        final int index = leader();
+        try (Probe leader = new Probe(index)) {
+            final RecordingLog.Entry term = leader.lastTerm();
+            new CanvassPositionEncoder()
+                    .wrapAndApplyHeader(leader.message, 0, new MessageHeaderEncoder())
+                    .logLeadershipTermId(term.leadershipTermId - 1)
+                    .logPosition(Long.MAX_VALUE)
+                    .followerMemberId(leader.otherId);
+            network.cut(List.of(index + 1), List.of((index + 1) % MEMBER_COUNT + 1, (index + 2) % MEMBER_COUNT + 1));
+            final long before = leader.recorded(term.recordingId);
+            final CompletableFuture<Outcome> outcome = submit(nodes.get(index), "blue");
+            // After a long pause of this JVM, the leader resigns before it has the command.
+            Turns.until(() -> leader.recorded(term.recordingId) > before + 1_000 || !leader.leads());
+            // The stream holds less than this, so the leader has then read the first reports.
+            Turns.until(() -> leader.send() > 2L * leader.consensus.termBufferLength());
+            assertFalse(outcome.isDone(), "only the leader has the command");
+
+            network.heal();
+            assertArrayEquals(DONE, outcome.get().result());
+        }
+    }
+
+    /** The member starts again, and a leader lets it apply only the first term. That leader must still find the last term in its log. */
+    @Test
+    void shouldKeepTheLastTermAfterItHasAppliedAnEarlierOne() throws Exception {
+        launchMembers();
+        final int index = leader();
+        try (Probe member = new Probe(index)) {
+            final long term = member.term() + 1;
+            member.vote(term);
+            Turns.until(() -> member.term() >= term);
+        }
+        nodes.forEach(VenationNode::close);
+        Files.delete(log(index).resolve(ClusterMarkFile.LINK_FILENAME));
+        nodes.set(index, launch(index, null));
+
+        try (Probe member = new Probe(index)) {
+            final long term = member.lastTerm().leadershipTermId;
+            final NewLeadershipTermEncoder announcement = new NewLeadershipTermEncoder()
+                    .wrapAndApplyHeader(member.message, 0, new MessageHeaderEncoder())
+                    .logLeadershipTermId(term)
+                    .nextLeadershipTermId(term + 1)
+                    .nextTermBaseLogPosition(Aeron.NULL_VALUE)
+                    .leadershipTermId(term + 1)
+                    .leaderMemberId(member.otherId)
+                    .appVersion(SemanticVersion.compose(0, 0, 1))
+                    .isStartup(BooleanType.FALSE)
+                    .commitPosition(CommitGuard.TERM_EVENT_LENGTH);
+            Turns.until(() -> member.send() > 0 && member.committed() > 0);
+            assertEquals(CommitGuard.TERM_EVENT_LENGTH, member.committed());
+
+            // The member ignores an announcement for another last term.
+            final long sent = member.consensus.position();
+            Turns.until(() -> member.send() > sent + 2L * member.consensus.termBufferLength());
+            announcement.commitPosition(Long.MAX_VALUE);
+            Turns.until(() -> member.send() > 0 && member.committed() > CommitGuard.TERM_EVENT_LENGTH);
+        }
+    }
+
+    /** A member votes for a candidate that then falls silent. The leader still has a majority without that member. */
+    @Test
+    void shouldNotFollowALeaderAfterAVoteInALaterTerm() throws Exception {
+        launchMembers();
+        final int index = leader();
+        try (Probe leader = new Probe(index);
+                Probe voter = new Probe((index + 1) % MEMBER_COUNT)) {
+            final long term = leader.term() + 1;
+            voter.vote(term);
+            Turns.until(() -> leader.term() >= term);
+        }
+        put(nodes.get(index), "blue");
+    }
+
+    @Test
+    void shouldKnowTheLengthOfTheFirstEventOfATerm() throws Exception {
+        network = new CutNetwork(1, 0, PORT_COUNT);
+        nodes.add(launch(0, null));
+        put(nodes.getFirst(), "blue");
+        final UnsafeBuffer log = new UnsafeBuffer(Files.readAllBytes(folder.resolve("0/ledger/archive/0-0.rec")));
+        final MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(log, DataHeaderFlyweight.HEADER_LENGTH);
+        assertEquals(NewLeadershipTermEventDecoder.TEMPLATE_ID, header.templateId());
+        assertEquals(
+                CommitGuard.TERM_EVENT_LENGTH,
+                BitUtil.align(FrameDescriptor.frameLength(log, 0), FrameDescriptor.FRAME_ALIGNMENT));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 96", "928, 1024", "960, 1120", "992, 1120", "1024, 1120", "2016, 2144"})
+    void shouldCountTheEventOfTheNextTermAndThePaddingBeforeIt(final long termEnd, final long limit) {
+        assertEquals(limit, CommitGuard.limit(termEnd, 1_024));
+    }
+}
