@@ -349,6 +349,15 @@ public final class ConsensusClusters implements Clusters, Protocol {
     }
 
     @Override
+    public void afterElection(final Epoch epoch, final Runnable action) {
+        if (hasOtherClusters(epoch)) {
+            others.afterElection(epoch, action);
+        } else {
+            action.run();
+        }
+    }
+
+    @Override
     public void force(final Runnable onDurable) {
         others.force(onDurable);
     }

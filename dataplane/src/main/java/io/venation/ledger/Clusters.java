@@ -121,6 +121,17 @@ public interface Clusters {
     void force(Runnable onDurable);
 
     /**
+     * Waits until no later leader can remove the entries that the member of this node has applied. During an election, a cluster can let it
+     * apply entries before that is certain.
+     *
+     * @param epoch  of which this node is a member.
+     * @param action runs on the thread of the host then, or at once. It never runs if the member ends before.
+     */
+    default void afterElection(final Epoch epoch, final Runnable action) {
+        action.run();
+    }
+
+    /**
      * Notes that a state is durable, so that the log before it is not needed after a restart. Only for members that do not trust each
      * other.
      *

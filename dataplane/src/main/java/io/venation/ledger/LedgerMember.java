@@ -123,7 +123,8 @@ final class LedgerMember {
             protocol.add(machine.proof());
         }
         if (state.isAfter(protocol.state())) {
-            clusters.force(() -> protocol.sign(state, isForAll ? null : clusters.receiptSender(epoch)));
+            final Runnable sign = () -> protocol.sign(state, isForAll ? null : clusters.receiptSender(epoch));
+            clusters.afterElection(epoch, () -> clusters.force(sign));
         }
         certify();
         states.update();

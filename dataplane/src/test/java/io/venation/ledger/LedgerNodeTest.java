@@ -2,6 +2,7 @@ package io.venation.ledger;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -54,6 +55,9 @@ final class LedgerNodeTest implements Clusters {
     private final List<Epoch> started = new ArrayList<>();
     /** Ends the epoch. */
     private Runnable ready;
+
+    /** Actions that wait for the end of an election; null if none runs. */
+    private List<Runnable> electing;
 
     private boolean hasNextLog;
     private LedgerNode node;
@@ -138,6 +142,28 @@ final class LedgerNodeTest implements Clusters {
     public void force(final Runnable onDurable) {
         store.force();
         onDurable.run();
+    }
+
+    @Override
+    public void afterElection(final Epoch epoch, final Runnable action) {
+        if (electing == null) {
+            action.run();
+        } else {
+            electing.add(action);
+        }
+    }
+
+    @Test
+    void shouldSignOnlyAfterTheElection() {
+        start(OrderedMap::new);
+        electing = new ArrayList<>();
+        put((byte) 1);
+        world.run(5_000);
+        assertNull(node.state());
+
+        electing.forEach(Runnable::run);
+        world.run(10);
+        assertEquals(1, receipts.size());
     }
 
     /** Members make a deferred state at different times, so it must not depend on what follows. */

@@ -3,6 +3,7 @@ package io.venation.host;
 import io.aeron.Aeron;
 import io.aeron.cluster.ClusterMember;
 import io.aeron.cluster.ConsensusModule;
+import io.aeron.cluster.ElectionState;
 import io.aeron.cluster.RecordingLog;
 import io.aeron.cluster.codecs.MessageHeaderEncoder;
 import io.aeron.cluster.codecs.NewLeadershipTermEventEncoder;
@@ -14,6 +15,7 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
@@ -21,12 +23,12 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Corrects three cases in which Aeron Cluster 1.51 can lose committed commands: {@link #limitPositions}, {@link #keepLogTerm} and
- * {@link #rejectOldLeader}. A "term" is a leadership term here.
+ * Corrects cases in which Aeron Cluster 1.51 can lose committed commands: {@link #limitPositions}, {@link #keepLogTerm},
+ * {@link #rejectOldLeader} and {@link #watchElection}. A "term" is a leadership term here.
  *
  * <p>Aeron has no interface for this. But its consensus module reads the clock at the start of each duty cycle, and after it has stored the
  * report of a member. So this class is the clock of the module, and reads and writes its private fields. It also creates the thread of the
- * module, because it gets the agent that way. {@code CommitGuardTest} shows whether another version of Aeron still needs each correction.
+ * module, because it gets the agent that way. Check each correction before you change the version of Aeron.
  */
 final class CommitGuard implements ClusterClock, ThreadFactory {
     /** Length of the event with which each term begins in the log. */
@@ -41,9 +43,12 @@ final class CommitGuard implements ClusterClock, ThreadFactory {
     private static final VarHandle LEADER = field("Election", "leaderMember");
     private static final VarHandle LEADER_TERM = field("Election", "leadershipTermId");
     private static final VarHandle LOG_TERM = field("Election", "logLeadershipTermId");
+    private static final VarHandle LOG_END = field("Election", "appendPosition");
 
     private final ConsensusModule.Context context;
     private final EpochClock clock;
+    private final Consumer<Boolean> onElection;
+    private final Runnable onEnd;
     private final UnsafeBuffer request =
             new UnsafeBuffer(new byte[MessageHeaderEncoder.ENCODED_LENGTH + RequestVoteEncoder.BLOCK_LENGTH]);
     private final RequestVoteEncoder encoder =
@@ -56,15 +61,27 @@ final class CommitGuard implements ClusterClock, ThreadFactory {
     /** Highest term that this election has known as the last one of the log. */
     private long logTerm;
 
+    private boolean isElecting = true;
+    /** Whether a leader has removed entries that this member has applied. */
+    private boolean isEnded;
+
     /**
      * Creates the guard of one module. The caller makes it the {@code clusterClock} and the {@code threadFactory} of the context.
      *
-     * @param context of the module.
-     * @param clock   provides the time.
+     * @param context    of the module.
+     * @param clock      provides the time.
+     * @param onElection receives false when an election has ended, and true when the next one begins. The member starts in an election.
+     * @param onEnd      runs if the member must start again.
      */
-    CommitGuard(final ConsensusModule.Context context, final EpochClock clock) {
+    CommitGuard(
+            final ConsensusModule.Context context,
+            final EpochClock clock,
+            final Consumer<Boolean> onElection,
+            final Runnable onEnd) {
         this.context = context;
         this.clock = clock;
+        this.onElection = onElection;
+        this.onEnd = onEnd;
     }
 
     private static VarHandle field(final String className, final String name) {
@@ -86,18 +103,26 @@ final class CommitGuard implements ClusterClock, ThreadFactory {
     @Override
     public long time() {
         if (agent != null) {
-            keepLogTerm();
-            if (Cluster.Role.get(context.clusterNodeRoleCounter()) == Cluster.Role.LEADER) {
-                limitPositions();
-            } else {
-                rejectOldLeader();
+            final Object running = ELECTION.get(agent);
+            if (running != null) {
+                keepLogTerm(running);
+                election = running;
+            }
+            if (election != null) {
+                final boolean isLeader = Cluster.Role.get(context.clusterNodeRoleCounter()) == Cluster.Role.LEADER;
+                if (isLeader) {
+                    limitPositions();
+                }
+                final boolean hasOldLeader = !isLeader && rejectOldLeader();
+                watchElection(running != null || hasOldLeader);
+                extendBallot();
             }
         }
         return clock.time();
     }
 
     /**
-     * Counts only those entries of the other members that the leader has too. Each member reports a term and the length of its log. Aeron
+     * Counts the log of another member only up to the end of its last term. Each member reports a term and the length of its log. Aeron
      * commits the position that a majority has reached, and ignores the terms (<a href="https://github.com/aeron-io/aeron/pull/2147">Aeron
      * 2147</a>). But the log of a former leader can end with entries that nobody else has. Aeron would count them as copies of the new
      * commands at the same positions.
@@ -130,14 +155,10 @@ final class CommitGuard implements ClusterClock, ThreadFactory {
      * leader names. Aeron then takes the term at that position for the last one. The member would report it, and the leader would tell the
      * member to delete all later terms.
      */
-    private void keepLogTerm() {
-        final Object running = ELECTION.get(agent);
-        if (running != null) {
-            final long term = (long) LOG_TERM.get(running);
-            logTerm = running == election ? Math.max(logTerm, term) : term;
-            election = running;
-            LOG_TERM.set(running, logTerm);
-        }
+    private void keepLogTerm(final Object running) {
+        final long term = (long) LOG_TERM.get(running);
+        logTerm = running == election ? Math.max(logTerm, term) : term;
+        LOG_TERM.set(running, logTerm);
     }
 
     /**
@@ -146,11 +167,12 @@ final class CommitGuard implements ClusterClock, ThreadFactory {
      *
      * <p>A leader resigns if it gets a request for votes in a later term. This request names no log, so nobody grants it. It precedes each
      * report of this member on the same stream, because a leader ignores it until its own election is complete.
+     *
+     * @return whether this member follows such a leader.
      */
-    private void rejectOldLeader() {
+    private boolean rejectOldLeader() {
         final long votedTerm = context.nodeStateFile().candidateTerm().candidateTermId();
-        if (election != null
-                && (long) LEADER_TERM.get(election) < votedTerm
+        if ((long) LEADER_TERM.get(election) < votedTerm
                 && LEADER.get(election) instanceof final ClusterMember leader
                 && leader.publication() != null) {
             encoder.logLeadershipTermId(Aeron.NULL_VALUE)
@@ -159,6 +181,36 @@ final class CommitGuard implements ClusterClock, ThreadFactory {
                     .candidateMemberId(context.clusterMemberId())
                     .protocolVersion(ConsensusModule.Configuration.PROTOCOL_SEMANTIC_VERSION);
             leader.publication().offer(request);
+            return true;
+        }
+        return false;
+    }
+
+    /**
+     * Lets a voter wait longer for the result than the candidate does. If a member is down, Aeron's candidate wins just when its voters give
+     * up. Three or more of them then begin a later term, and {@link #rejectOldLeader} would make the winner resign.
+     */
+    private void extendBallot() {
+        final boolean hasVoted = ElectionState.get(context.electionStateCounter()) == ElectionState.FOLLOWER_BALLOT;
+        context.electionTimeoutNs(hasVoted ? 2 * EpochMember.ELECTION_NS : EpochMember.ELECTION_NS);
+    }
+
+    /**
+     * Reports the elections, during which the member must not sign. A new leader commits the entries of earlier terms before a majority has
+     * recorded its own term. Until then, another leader can still remove them (figure 8 of the Raft paper). A member that has applied such
+     * entries ends here. Its next start applies the log from the beginning.
+     */
+    private void watchElection(final boolean isRunning) {
+        if (!isEnded
+                && ElectionState.get(context.electionStateCounter()) == ElectionState.CANVASS
+                && (long) LOG_END.get(election)
+                        < context.commitPositionCounter().get()) {
+            isEnded = true;
+            onEnd.run();
+        }
+        if (isElecting != (isRunning || isEnded)) {
+            isElecting = !isElecting;
+            onElection.accept(isElecting);
         }
     }
 }

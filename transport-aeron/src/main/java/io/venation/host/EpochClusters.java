@@ -16,10 +16,8 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -93,7 +91,7 @@ final class EpochClusters implements Clusters {
 
     private final Map<Epoch, ClusterClient> clients = new HashMap<>();
     /** The epochs whose members run on this node, or have tried. */
-    private final Set<Epoch> started = new HashSet<>();
+    private final Map<Epoch, LedgerService> started = new HashMap<>();
     /** Run when the store is durable. */
     private final List<Runnable> waiting = new ArrayList<>();
 
@@ -231,7 +229,7 @@ final class EpochClusters implements Clusters {
                 clients.remove(epoch).close();
             }
         }
-        started.retainAll(needed);
+        started.keySet().retainAll(needed);
         final EpochHistory history = node.get().history();
         final List<Epoch> known = needed;
         changes.execute(() -> endOthers(history, known)); // a service can wait for the thread of the ledger
@@ -283,9 +281,10 @@ final class EpochClusters implements Clusters {
 
     @Override
     public void start(final Epoch epoch) {
-        if (!isClosed && allows(epoch.trust()) && areKnown(epoch) && started.add(epoch)) {
-            allow();
+        if (!isClosed && allows(epoch.trust()) && areKnown(epoch) && !started.containsKey(epoch)) {
             final LedgerService service = new LedgerService(node.get(), thread, site.streams(), epoch);
+            started.put(epoch, service);
+            allow();
             final EpochHistory history = node.get().history();
             changes.execute(() -> launch(epoch, history, service));
         }
@@ -360,6 +359,7 @@ final class EpochClusters implements Clusters {
                                             epoch,
                                             service,
                                             () -> isNewIn(epoch),
+                                            service::onElection,
                                             () -> restart(epoch, service))));
                 }
             } catch (final RuntimeException e) {
@@ -530,6 +530,13 @@ final class EpochClusters implements Clusters {
                 Requests.encodeCluster((buffer, header) -> new ReceiptEncoder()
                         .wrapAndApplyHeader(buffer, 0, header)
                         .putReceipt(bytes, 0, bytes.length)));
+    }
+
+    @Override
+    public void afterElection(final Epoch epoch, final Runnable action) {
+        if (started.containsKey(epoch)) {
+            started.get(epoch).afterElection(action);
+        }
     }
 
     @Override

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.agrona.CloseHelper;
@@ -50,7 +51,7 @@ final class EpochMember implements AutoCloseable {
 
     private static final long HEARTBEAT_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long CANVASS_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final long ELECTION_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final long ELECTION_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long ELECTION_STATUS_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int CLIENT_LIMIT = 1_000;
     /** Errors of one election after which it cannot succeed. One or two are usual after a change of the leader. */
@@ -94,6 +95,7 @@ final class EpochMember implements AutoCloseable {
      * @param epoch   of the cluster.
      * @param service receives the commands.
      * @param isNew   returns whether the epoch before still runs, without this node. Any thread.
+     * @param onElection see {@link CommitGuard}.
      * @param onEnd   runs if the member cannot continue, for example because the disk is full. Close the member then. This can run
      *                several times.
      */
@@ -102,6 +104,7 @@ final class EpochMember implements AutoCloseable {
             final Epoch epoch,
             final ClusteredService service,
             final BooleanSupplier isNew,
+            final Consumer<Boolean> onElection,
             final Runnable onEnd) {
         site.startArchive();
         final ClusterStreams streams = site.streams();
@@ -113,7 +116,7 @@ final class EpochMember implements AutoCloseable {
         final Aeron aeron = site.connect();
         final EpochClock clock = aeron.context().epochClock(); // that of the system can jump
         final ConsensusModule.Context context = new ConsensusModule.Context();
-        final CommitGuard guard = new CommitGuard(context, clock);
+        final CommitGuard guard = new CommitGuard(context, clock, onElection, onEnd);
         module = ConsensusModule.launch(context.clusterId(streams.clusterId(epoch))
                 .clusterMemberId(members.indexOf(site.node()))
                 .clusterMembers(IntStream.range(0, members.size())
@@ -201,8 +204,7 @@ final class EpochMember implements AutoCloseable {
     /**
      * Counts an error of the module. Returns whether the present election cannot succeed.
      *
-     * <p>Aeron repeats an election from the committed position. This position can be beyond the end of the log: a leader can commit
-     * the event of its term without a majority (see {@link CommitGuard#limit}), and the next leader removes it. A new start applies the
+     * <p>Aeron repeats an election from the committed position. If that position is wrong, only a new start helps, which applies the
      * log from its beginning.
      */
     private boolean hasElectionFailed(final ConsensusModule.Context context) {

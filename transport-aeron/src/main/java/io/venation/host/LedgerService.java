@@ -14,6 +14,8 @@ import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerNode;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -60,6 +62,10 @@ final class LedgerService implements ClusteredService {
     /** Sessions whose clients did not receive the last answer in time. */
     private final Set<Long> slowSessions = new HashSet<>();
 
+    /** See {@link #afterElection}. */
+    private final Deque<Runnable> waiting = new ArrayDeque<>();
+
+    private volatile boolean isElecting = true;
     private volatile boolean isLeader;
     private volatile Digest leader;
     private volatile long logLength;
@@ -101,6 +107,24 @@ final class LedgerService implements ClusteredService {
     /** Returns the length of the log in bytes. Any thread. */
     long logLength() {
         return logLength;
+    }
+
+    /** Notes that an election of the member begins or ends, see {@link CommitGuard}. Any thread. */
+    void onElection(final boolean isRunning) {
+        isElecting = isRunning;
+        thread.run(this::runWaiting);
+    }
+
+    /** Runs an action as soon as the member is in no election. Call this method on the thread of the ledger. */
+    void afterElection(final Runnable action) {
+        waiting.add(action);
+        runWaiting();
+    }
+
+    private void runWaiting() {
+        while (!isElecting && !waiting.isEmpty()) {
+            waiting.remove().run();
+        }
     }
 
     /** Ignores the rest of the log. Call this method on the thread of the ledger. */

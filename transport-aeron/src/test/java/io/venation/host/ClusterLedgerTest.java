@@ -399,7 +399,7 @@ final class ClusterLedgerTest {
         final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
         put(node, "blue", true);
         final Path log = folder.resolve("a/ledger/epoch-1-0");
-        try (Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driverDirectory()));
+        try (Aeron aeron = connectToDriver(folder.resolve("a/ledger/epoch-1-0"));
                 AeronArchive archive = AeronArchive.connect(new AeronArchive.Context()
                         .aeron(aeron)
                         .controlRequestChannel(IPC)
@@ -431,7 +431,7 @@ final class ClusterLedgerTest {
         final Epoch epoch = node.ledger().epoch();
         final CachedNanoClock clock = new CachedNanoClock();
         final AtomicInteger connectionCount = new AtomicInteger();
-        try (Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driverDirectory()));
+        try (Aeron aeron = connectToDriver(folder.resolve("a/ledger/epoch-1-0"));
                 ExecutorService background = Executors.newCachedThreadPool();
                 ClusterClient client = new ClusterClient(
                         () -> EpochMember.client(node.id().name(), ClusterStreams.MAIN, epoch)
@@ -561,13 +561,13 @@ final class ClusterLedgerTest {
         });
     }
 
-    /** Returns the directory of the media driver of node a. */
-    private String driverDirectory() throws IOException {
-        final Path link = folder.resolve("a/ledger/epoch-1-0").resolve(ClusterMarkFile.LINK_FILENAME);
-        return Path.of(Files.readString(link))
-                .getParent()
-                .resolveSibling("aeron")
-                .toString();
+    /** Connects to the media driver of the member with this log. */
+    static Aeron connectToDriver(final Path log) throws IOException {
+        final Path marks = Path.of(Files.readString(log.resolve(ClusterMarkFile.LINK_FILENAME)));
+        return Aeron.connect(new Aeron.Context()
+                .aeronDirectoryName(marks.getParent().resolveSibling("aeron").toString())
+                .driverTimeoutMs(DAY_MS) // the clock of the driver omits pauses
+                .errorHandler(Throwable::printStackTrace)); // the default one can end the JVM
     }
 
     private static AtomicCounter counter(final CountersReader counters, final int typeId) {

@@ -242,7 +242,7 @@ final class ClusterSiteTest {
                     site.marks(EpochMember.directory(site, epoch).getName()).toPath();
             Files.createDirectories(marks);
             Files.createFile(marks.resolve(ClusterMarkFile.FILENAME));
-            try (EpochMember _ = new EpochMember(site, epoch, service, () -> false, () -> {})) {
+            try (EpochMember _ = new EpochMember(site, epoch, service, () -> false, _ -> {}, () -> {})) {
                 Turns.until(() -> service.role == Cluster.Role.LEADER);
             }
         }

@@ -3,7 +3,9 @@ package io.venation.host;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.aeron.Aeron;
 import io.aeron.AeronCounters;
@@ -59,6 +61,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class CommitGuardTest {
     private static final int PORT_COUNT = 5;
     private static final int MEMBER_COUNT = 3;
+    private static final int VALUE_LENGTH = 1_000;
     private static final byte[] DONE = {OrderedMap.DONE};
 
     @TempDir
@@ -80,10 +83,9 @@ final class CommitGuardTest {
 
         Probe(final int index) throws Exception {
             log = log(index);
-            final Path link = log.resolve(ClusterMarkFile.LINK_FILENAME);
-            Turns.until(() -> link.toFile().length() > 0);
-            final Path driver = Path.of(Files.readString(link)).getParent().resolveSibling("aeron");
-            aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.toString()));
+            Turns.until(
+                    () -> log.resolve(ClusterMarkFile.LINK_FILENAME).toFile().length() > 0);
+            aeron = ClusterLedgerTest.connectToDriver(log);
             counters = aeron.countersReader();
             consensus = aeron.addExclusivePublication(
                     ClusterSite.channel(nodes.get(index).id().name(), ClusterSite.PORT, "64k"),
@@ -92,13 +94,24 @@ final class CommitGuardTest {
             otherId = (epoch.members().indexOf(nodes.get(index).id().digest()) + 1) % MEMBER_COUNT;
         }
 
+        private int find(final int typeId) {
+            return ClusterCounters.find(counters, typeId, ClusterStreams.MAIN.clusterId(epoch));
+        }
+
+        /** Returns -1 while the member does not run. */
         private long counter(final int typeId) {
-            return counters.getCounterValue(
-                    ClusterCounters.find(counters, typeId, ClusterStreams.MAIN.clusterId(epoch)));
+            final int id = find(typeId);
+            return id < 0 ? -1 : counters.getCounterValue(id);
         }
 
         long term() {
             return counter(AeronCounters.CLUSTER_LEADERSHIP_TERM_ID_TYPE_ID);
+        }
+
+        /** Returns a number that grows with each start of the member. */
+        long start() {
+            final int id = find(AeronCounters.CLUSTER_COMMIT_POSITION_TYPE_ID);
+            return id < 0 ? -1 : counters.getCounterRegistrationId(id);
         }
 
         long committed() {
@@ -131,8 +144,26 @@ final class CommitGuardTest {
                     .candidateTermId(term)
                     .candidateMemberId(otherId);
             try (NodeStateFile state = new NodeStateFile(log.toFile(), false, 0)) {
-                Turns.until(() -> send() > 0 && state.candidateTerm().candidateTermId() >= term);
+                Turns.until(() -> send() > 0 && Math.max(state.candidateTerm().candidateTermId(), term()) >= term);
             }
+        }
+
+        /** Writes the message of a new leader that has the same log as this member, and has committed it up to a position. */
+        NewLeadershipTermEncoder announceLeader(final long position) {
+            final long term = lastTerm().leadershipTermId;
+            return new NewLeadershipTermEncoder()
+                    .wrapAndApplyHeader(message, 0, new MessageHeaderEncoder())
+                    .logLeadershipTermId(term)
+                    .nextLeadershipTermId(term + 1)
+                    .nextTermBaseLogPosition(Aeron.NULL_VALUE)
+                    .nextLogPosition(Aeron.NULL_VALUE)
+                    .leadershipTermId(term + 1)
+                    .termBaseLogPosition(0)
+                    .logPosition(0)
+                    .leaderMemberId(otherId)
+                    .appVersion(SemanticVersion.compose(0, 0, 1))
+                    .isStartup(BooleanType.FALSE)
+                    .commitPosition(position);
         }
 
         /** Sends the message. Returns the new position of the stream, or a negative number. */
@@ -192,15 +223,27 @@ final class CommitGuardTest {
         }
     }
 
-    private static CompletableFuture<Outcome> submit(final VenationNode node, final String key) {
+    private static CompletableFuture<Outcome> submit(
+            final VenationNode node, final String key, final boolean withReceipt) {
         final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        final byte[] command = OrderedMap.putIfAbsent(key.getBytes(StandardCharsets.US_ASCII), new byte[1_000]);
-        assertTrue(node.ledger().submit(new UnsafeBuffer(command), 0, command.length, false, outcome::complete) >= 0);
+        final byte[] command = OrderedMap.putIfAbsent(key.getBytes(StandardCharsets.US_ASCII), new byte[VALUE_LENGTH]);
+        assertTrue(node.ledger().submit(new UnsafeBuffer(command), 0, command.length, withReceipt, outcome::complete)
+                >= 0);
         return outcome;
     }
 
     private static void put(final VenationNode node, final String key) throws Exception {
-        assertArrayEquals(DONE, submit(node, key).get().result());
+        assertArrayEquals(DONE, submit(node, key, false).get().result());
+    }
+
+    /** Cuts the leader off, and lets it record a command. After a long pause of this JVM, it can resign before that. */
+    private CompletableFuture<Outcome> submitAlone(final int index, final Probe leader) throws Exception {
+        final long recordingId = leader.lastTerm().recordingId;
+        network.cut(List.of(index + 1), List.of((index + 1) % MEMBER_COUNT + 1, (index + 2) % MEMBER_COUNT + 1));
+        final long before = leader.recorded(recordingId);
+        final CompletableFuture<Outcome> outcome = submit(nodes.get(index), "alone", false);
+        Turns.until(() -> leader.recorded(recordingId) > before + VALUE_LENGTH || !leader.leads());
+        return outcome;
     }
 
     /** A former leader returns with a long log of its own term, and the third member is cut off. */
@@ -209,17 +252,12 @@ final class CommitGuardTest {
         launchMembers();
         final int index = leader();
         try (Probe leader = new Probe(index)) {
-            final RecordingLog.Entry term = leader.lastTerm();
             new CanvassPositionEncoder()
                     .wrapAndApplyHeader(leader.message, 0, new MessageHeaderEncoder())
-                    .logLeadershipTermId(term.leadershipTermId - 1)
+                    .logLeadershipTermId(leader.term() - 1)
                     .logPosition(Long.MAX_VALUE)
                     .followerMemberId(leader.otherId);
-            network.cut(List.of(index + 1), List.of((index + 1) % MEMBER_COUNT + 1, (index + 2) % MEMBER_COUNT + 1));
-            final long before = leader.recorded(term.recordingId);
-            final CompletableFuture<Outcome> outcome = submit(nodes.get(index), "blue");
-            // After a long pause of this JVM, the leader resigns before it has the command.
-            Turns.until(() -> leader.recorded(term.recordingId) > before + 1_000 || !leader.leads());
+            final CompletableFuture<Outcome> outcome = submitAlone(index, leader);
             // The stream holds less than this, so the leader has then read the first reports.
             Turns.until(() -> leader.send() > 2L * leader.consensus.termBufferLength());
             assertFalse(outcome.isDone(), "only the leader has the command");
@@ -237,24 +275,14 @@ final class CommitGuardTest {
         try (Probe member = new Probe(index)) {
             final long term = member.term() + 1;
             member.vote(term);
-            Turns.until(() -> member.term() >= term);
+            Turns.until(() -> member.lastTerm().leadershipTermId >= term);
         }
         nodes.forEach(VenationNode::close);
         Files.delete(log(index).resolve(ClusterMarkFile.LINK_FILENAME));
         nodes.set(index, launch(index, null));
 
         try (Probe member = new Probe(index)) {
-            final long term = member.lastTerm().leadershipTermId;
-            final NewLeadershipTermEncoder announcement = new NewLeadershipTermEncoder()
-                    .wrapAndApplyHeader(member.message, 0, new MessageHeaderEncoder())
-                    .logLeadershipTermId(term)
-                    .nextLeadershipTermId(term + 1)
-                    .nextTermBaseLogPosition(Aeron.NULL_VALUE)
-                    .leadershipTermId(term + 1)
-                    .leaderMemberId(member.otherId)
-                    .appVersion(SemanticVersion.compose(0, 0, 1))
-                    .isStartup(BooleanType.FALSE)
-                    .commitPosition(CommitGuard.TERM_EVENT_LENGTH);
+            final NewLeadershipTermEncoder announcement = member.announceLeader(CommitGuard.TERM_EVENT_LENGTH);
             Turns.until(() -> member.send() > 0 && member.committed() > 0);
             assertEquals(CommitGuard.TERM_EVENT_LENGTH, member.committed());
 
@@ -278,6 +306,33 @@ final class CommitGuardTest {
             Turns.until(() -> leader.term() >= term);
         }
         put(nodes.get(index), "blue");
+    }
+
+    /** A leader lets a member apply a command that the majority does not have, and then disappears. The next leader removes it. */
+    @Test
+    void shouldStartAgainIfAnAppliedCommandIsRemoved() throws Exception {
+        launchMembers();
+        final int index = leader();
+        try (Probe member = new Probe(index)) {
+            final long start = member.start();
+            final long recordingId = member.lastTerm().recordingId;
+            final CompletableFuture<Outcome> outcome = submitAlone(index, member);
+            final long end = member.recorded(recordingId);
+            Turns.until(() -> !member.leads());
+            final long committed = member.committed();
+            assumeTrue(committed < end, "the leader has resigned too early");
+
+            final NewLeadershipTermEncoder announcement = member.announceLeader(Long.MAX_VALUE);
+            Turns.until(() -> member.send() > 0 && member.committed() >= end);
+            announcement.nextTermBaseLogPosition(committed);
+            Turns.until(() -> member.send() > 0 && member.lastTerm().logPosition == committed);
+            Turns.until(() -> member.start() > start);
+
+            network.heal();
+            assertArrayEquals(DONE, outcome.get().result(), "the client has repeated it");
+        }
+        nodes.get((index + 1) % MEMBER_COUNT).close();
+        assertNotNull(submit(nodes.get(index), "blue", true).get().receipt(), "the other two sign the same state");
     }
 
     @Test

@@ -141,7 +141,7 @@ final class EncryptedClusterTest {
             driver = EmbeddedDriver.launch(
                     LineOptions.ofProperties(), EmbeddedDriver.LOCAL_SILENCE_NS, new DatagramKeys(), channels);
             site = new ClusterSite(driver, name, ClusterStreams.MAIN, directory, this::onError);
-            member = new EpochMember(site, epoch, service, EncryptedClusterTest.this::isNew, () -> {});
+            member = new EpochMember(site, epoch, service, EncryptedClusterTest.this::isNew, _ -> {}, () -> {});
         }
 
         private void onError(final Throwable error) {

@@ -1,6 +1,7 @@
 package io.venation.host;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.aeron.cluster.service.ClientSession;
@@ -9,7 +10,9 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.venation.ledger.Epoch;
 import io.venation.receipt.Digest;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +34,27 @@ final class LedgerServiceTest {
         final Header header = new Header(0, Integer.SIZE);
         header.buffer(buffer);
         new LedgerService(null, null, ClusterStreams.MAIN, epoch).onSessionMessage(session, 0, buffer, 0, 1, header);
+    }
+
+    @Test
+    void shouldHoldActionsDuringElections() {
+        final List<Integer> done = new ArrayList<>();
+        try (NodeThread thread = new NodeThread("ledger", () -> {}, Throwable::printStackTrace)) {
+            final LedgerService service = new LedgerService(null, thread, ClusterStreams.MAIN, epoch);
+            final Supplier<List<Integer>> soon =
+                    () -> thread.call(() -> List.copyOf(done)).join();
+            thread.run(() -> service.afterElection(() -> done.add(1)));
+            assertEquals(List.of(), soon.get());
+
+            service.onElection(false);
+            assertEquals(List.of(1), soon.get());
+            thread.run(() -> service.afterElection(() -> done.add(2)));
+            assertEquals(List.of(1, 2), soon.get());
+
+            service.onElection(true);
+            thread.run(() -> service.afterElection(() -> done.add(3)));
+            assertEquals(List.of(1, 2), soon.get());
+        }
     }
 
     /** A hostile node can tell the leader to send the answers to the stream on which it receives commands. */
