@@ -161,8 +161,8 @@ public class StoreNode implements Protocol {
     }
 
     /**
-     * Submits a command to the ledger. Requests a receipt, because without one, an answered command can be lost with its leader, and nobody
-     * would repeat it.
+     * Submits a command to the ledger. Requests a receipt, so that a majority has confirmed the result. No node repeats an answered
+     * command.
      *
      * @param command to apply once.
      * @param then    receives its {@link StoreLedger#result}.

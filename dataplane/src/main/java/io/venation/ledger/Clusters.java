@@ -121,11 +121,12 @@ public interface Clusters {
     void force(Runnable onDurable);
 
     /**
-     * Waits until no later leader can remove the entries that the member of this node has applied. During an election, a cluster can let it
-     * apply entries before that is certain.
+     * Runs an action when the member of this node is not in an election. During an election, a member can apply entries that a later leader
+     * removes.
      *
      * @param epoch  of which this node is a member.
-     * @param action runs on the thread of the host then, or at once. It never runs if the member ends before.
+     * @param action runs on the thread of the host, possibly at once. It does not run if the member ends first, or if another action
+     *               arrives while it waits.
      */
     default void afterElection(final Epoch epoch, final Runnable action) {
         action.run();

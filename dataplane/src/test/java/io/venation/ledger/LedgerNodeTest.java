@@ -57,7 +57,7 @@ final class LedgerNodeTest implements Clusters {
     private Runnable ready;
 
     /** Actions that wait for the end of an election; null if none runs. */
-    private List<Runnable> electing;
+    private List<Runnable> waitingForElection;
 
     private boolean hasNextLog;
     private LedgerNode node;
@@ -146,22 +146,22 @@ final class LedgerNodeTest implements Clusters {
 
     @Override
     public void afterElection(final Epoch epoch, final Runnable action) {
-        if (electing == null) {
+        if (waitingForElection == null) {
             action.run();
         } else {
-            electing.add(action);
+            waitingForElection.add(action);
         }
     }
 
     @Test
     void shouldSignOnlyAfterTheElection() {
         start(OrderedMap::new);
-        electing = new ArrayList<>();
+        waitingForElection = new ArrayList<>();
         put((byte) 1);
         world.run(5_000);
         assertNull(node.state());
 
-        electing.forEach(Runnable::run);
+        waitingForElection.getLast().run();
         world.run(10);
         assertEquals(1, receipts.size());
     }

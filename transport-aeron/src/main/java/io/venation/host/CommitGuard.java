@@ -23,15 +23,16 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Corrects cases in which Aeron Cluster 1.51 can lose committed commands: {@link #limitPositions}, {@link #keepLogTerm},
- * {@link #rejectOldLeader} and {@link #watchElection}. A "term" is a leadership term here.
+ * Corrects cases in which Aeron Cluster 1.51 can lose committed commands. LEDGER.md lists them. A "term" is a term of Raft here. A
+ * "position" is an offset in the log in bytes, and replaces the index of Raft.
  *
- * <p>Aeron has no interface for this. But its consensus module reads the clock at the start of each duty cycle, and after it has stored the
- * report of a member. So this class is the clock of the module, and reads and writes its private fields. It also creates the thread of the
- * module, because it gets the agent that way. Check each correction before you change the version of Aeron.
+ * <p>The consensus module is Aeron's implementation of Raft. It has no interface for these corrections. But it reads its clock at the start
+ * of each duty cycle, and after it has stored the position of another member. So this class is the clock of the module, and {@link #time}
+ * changes private fields of the module. This class is also the thread factory, because only that receives the object with these fields.
+ * Check each correction before you change the version of Aeron.
  */
 final class CommitGuard implements ClusterClock, ThreadFactory {
-    /** Length of the event with which each term begins in the log. */
+    /** Length of the first entry of each term. It contains no command. */
     static final int TERM_EVENT_LENGTH = BitUtil.align(
             DataHeaderFlyweight.HEADER_LENGTH
                     + MessageHeaderEncoder.ENCODED_LENGTH
@@ -58,19 +59,19 @@ final class CommitGuard implements ClusterClock, ThreadFactory {
     private Agent agent;
     /** The running election, or else the last one. It contains the leader that this member follows. */
     private Object election;
-    /** Highest term that this election has known as the last one of the log. */
+    /** Highest value of {@link #LOG_TERM} in that election. */
     private long logTerm;
 
     private boolean isElecting = true;
     /** Whether a leader has removed entries that this member has applied. */
-    private boolean isEnded;
+    private boolean isTruncated;
 
     /**
      * Creates the guard of one module. The caller makes it the {@code clusterClock} and the {@code threadFactory} of the context.
      *
      * @param context    of the module.
      * @param clock      provides the time.
-     * @param onElection receives false when an election has ended, and true when the next one begins. The member starts in an election.
+     * @param onElection receives false when the member may sign states, and true when it must pause again. At first, it must pause.
      * @param onEnd      runs if the member must start again.
      */
     CommitGuard(
@@ -102,58 +103,29 @@ final class CommitGuard implements ClusterClock, ThreadFactory {
 
     @Override
     public long time() {
-        if (agent != null) {
-            final Object running = ELECTION.get(agent);
-            if (running != null) {
-                keepLogTerm(running);
-                election = running;
+        final Object running = agent == null ? null : ELECTION.get(agent);
+        if (running != null) {
+            keepLogTerm(running);
+            election = running;
+        }
+        if (election != null) {
+            final ElectionState state = ElectionState.get(context.electionStateCounter());
+            final boolean isLeader = Cluster.Role.get(context.clusterNodeRoleCounter()) == Cluster.Role.LEADER;
+            if (isLeader) {
+                limitPositions();
             }
-            if (election != null) {
-                final boolean isLeader = Cluster.Role.get(context.clusterNodeRoleCounter()) == Cluster.Role.LEADER;
-                if (isLeader) {
-                    limitPositions();
-                }
-                final boolean hasOldLeader = !isLeader && rejectOldLeader();
-                watchElection(running != null || hasOldLeader);
-                extendBallot();
-            }
+            final boolean hasOldLeader = !isLeader && rejectOldLeader();
+            extendBallot(state);
+            restartIfTruncated(state);
+            reportElection(running != null && !isCatchingUp(state) || hasOldLeader || isTruncated);
         }
         return clock.time();
     }
 
     /**
-     * Counts the log of another member only up to the end of its last term. Each member reports a term and the length of its log. Aeron
-     * commits the position that a majority has reached, and ignores the terms (<a href="https://github.com/aeron-io/aeron/pull/2147">Aeron
-     * 2147</a>). But the log of a former leader can end with entries that nobody else has. Aeron would count them as copies of the new
-     * commands at the same positions.
-     */
-    private void limitPositions() {
-        for (final ClusterMember member : (ClusterMember[]) MEMBERS.get(agent)) {
-            final RecordingLog.Entry next = context.recordingLog().findTermEntry(member.leadershipTermId() + 1);
-            if (next != null && member.id() != context.clusterMemberId()) {
-                final long limit = limit(next.termBaseLogPosition, EpochMember.LOG_TERM_LENGTH);
-                member.logPosition(Math.min(member.logPosition(), limit));
-            }
-        }
-    }
-
-    /**
-     * Returns the highest position that counts for a member in an earlier term. The event of the next term counts too, and contains no
-     * command. A member that catches up reports its earlier term until the leader has committed this event. So without it, each would
-     * wait for the other.
-     *
-     * @param termEnd      position at which that term ends in the log of the leader.
-     * @param bufferLength length of each buffer of the log. If the event does not fit into one, it begins in the next.
-     */
-    static long limit(final long termEnd, final int bufferLength) {
-        final long space = bufferLength - termEnd % bufferLength;
-        return termEnd + (space < TERM_EVENT_LENGTH ? space : 0) + TERM_EVENT_LENGTH;
-    }
-
-    /**
-     * Keeps the last term of this member's log during an election. After a start, the member applies its log up to the position that the
-     * leader names. Aeron then takes the term at that position for the last one. The member would report it, and the leader would tell the
-     * member to delete all later terms.
+     * Prevents the last term of this member's log from decreasing during an election. After a restart, the member applies its log up to the
+     * position that the leader has committed. Aeron then overwrites the last term with the term at that position. The member would report
+     * this term, and the leader would make it delete all later terms.
      */
     private void keepLogTerm(final Object running) {
         final long term = (long) LOG_TERM.get(running);
@@ -162,22 +134,50 @@ final class CommitGuard implements ClusterClock, ThreadFactory {
     }
 
     /**
-     * Makes the leader resign if this member has voted in a later term. Aeron follows such a leader if it hears nothing from the candidate.
-     * Both would then commit commands that the candidate does not have, and that it deletes if it has won.
+     * Limits the position that the leader stores for each other member. Each member reports a term and the length of its log. Aeron commits
+     * the position that a majority has reached, and ignores the terms (<a href="https://github.com/aeron-io/aeron/pull/2147">Aeron 2147</a>).
+     * But the log of a former leader can end with entries that nobody else has. Aeron would count them as copies of the new commands at
+     * the same positions.
+     */
+    private void limitPositions() {
+        for (final ClusterMember member : (ClusterMember[]) MEMBERS.get(agent)) {
+            final RecordingLog.Entry next = context.recordingLog().findTermEntry(member.leadershipTermId() + 1);
+            if (next != null && member.id() != context.clusterMemberId()) {
+                final long limit = positionLimit(next.termBaseLogPosition, EpochMember.LOG_BUFFER_LENGTH);
+                member.logPosition(Math.min(member.logPosition(), limit));
+            }
+        }
+    }
+
+    /**
+     * Returns the highest position that counts for a member whose log ends in an earlier term. It includes the first entry of the next term.
+     * A member that catches up reports the earlier term until that entry is committed. With a lower limit, the leader could never commit it.
      *
-     * <p>A leader resigns if it gets a request for votes in a later term. This request names no log, so nobody grants it. It precedes each
-     * report of this member on the same stream, because a leader ignores it until its own election is complete.
+     * @param termEnd      position at which the earlier term ends in the log of the leader.
+     * @param bufferLength length of each buffer of the log. If the entry does not fit into one, it begins in the next.
+     */
+    static long positionLimit(final long termEnd, final int bufferLength) {
+        final long space = bufferLength - termEnd % bufferLength;
+        return termEnd + (space < TERM_EVENT_LENGTH ? space : 0) + TERM_EVENT_LENGTH;
+    }
+
+    /**
+     * Makes the leader resign if this member has seen a candidate of a later term. Aeron follows the old leader again if the candidate falls
+     * silent. The old leader could then commit entries that the candidate removes if it has won.
+     *
+     * <p>A leader resigns if it receives a request for votes in a later term. This request claims an empty log, so no member grants it. A
+     * leader ignores it until its own election is complete. So this member repeats it before each report of its position, on the same stream.
      *
      * @return whether this member follows such a leader.
      */
     private boolean rejectOldLeader() {
-        final long votedTerm = context.nodeStateFile().candidateTerm().candidateTermId();
-        if ((long) LEADER_TERM.get(election) < votedTerm
+        final long candidateTerm = context.nodeStateFile().candidateTerm().candidateTermId();
+        if ((long) LEADER_TERM.get(election) < candidateTerm
                 && LEADER.get(election) instanceof final ClusterMember leader
                 && leader.publication() != null) {
             encoder.logLeadershipTermId(Aeron.NULL_VALUE)
                     .logPosition(Aeron.NULL_VALUE)
-                    .candidateTermId(votedTerm)
+                    .candidateTermId(candidateTerm)
                     .candidateMemberId(context.clusterMemberId())
                     .protocolVersion(ConsensusModule.Configuration.PROTOCOL_SEMANTIC_VERSION);
             leader.publication().offer(request);
@@ -187,30 +187,38 @@ final class CommitGuard implements ClusterClock, ThreadFactory {
     }
 
     /**
-     * Lets a voter wait longer for the result than the candidate does. If a member is down, Aeron's candidate wins just when its voters give
-     * up. Three or more of them then begin a later term, and {@link #rejectOldLeader} would make the winner resign.
+     * Doubles the timeout of the election while this member waits for the result of its vote. If a member is down, the candidate waits for
+     * the whole timeout before it becomes the leader. Its voters would time out at the same moment. With five or more members, the voters
+     * are a majority, and can begin a later term. {@link #rejectOldLeader} would then make the new leader resign.
      */
-    private void extendBallot() {
-        final boolean hasVoted = ElectionState.get(context.electionStateCounter()) == ElectionState.FOLLOWER_BALLOT;
-        context.electionTimeoutNs(hasVoted ? 2 * EpochMember.ELECTION_NS : EpochMember.ELECTION_NS);
+    private void extendBallot(final ElectionState state) {
+        context.electionTimeoutNs((state == ElectionState.FOLLOWER_BALLOT ? 2 : 1) * EpochMember.ELECTION_NS);
+    }
+
+    /** Requests a restart if a leader has removed applied entries. After it has shortened its log, a member returns to CANVASS. */
+    private void restartIfTruncated(final ElectionState state) {
+        if (!isTruncated
+                && state == ElectionState.CANVASS
+                && (long) LOG_END.get(election)
+                        < context.commitPositionCounter().get()) {
+            isTruncated = true;
+            onEnd.run();
+        }
+    }
+
+    /** Returns whether this member has recorded the term of its leader, and only lacks later entries. Under load, this can take long. */
+    private boolean isCatchingUp(final ElectionState state) {
+        return state == ElectionState.FOLLOWER_CATCHUP && logTerm == (long) LEADER_TERM.get(election);
     }
 
     /**
-     * Reports the elections, during which the member must not sign. A new leader commits the entries of earlier terms before a majority has
-     * recorded its own term. Until then, another leader can still remove them (figure 8 of the Raft paper). A member that has applied such
-     * entries ends here. Its next start applies the log from the beginning.
+     * Reports when the member must not sign. A new leader commits the entries of earlier terms before a majority has recorded its own term.
+     * Until then, another leader can still remove them (figure 8 of the Raft paper).
      */
-    private void watchElection(final boolean isRunning) {
-        if (!isEnded
-                && ElectionState.get(context.electionStateCounter()) == ElectionState.CANVASS
-                && (long) LOG_END.get(election)
-                        < context.commitPositionCounter().get()) {
-            isEnded = true;
-            onEnd.run();
-        }
-        if (isElecting != (isRunning || isEnded)) {
-            isElecting = !isElecting;
-            onElection.accept(isElecting);
+    private void reportElection(final boolean isRunning) {
+        if (isElecting != isRunning) {
+            isElecting = isRunning;
+            onElection.accept(isRunning);
         }
     }
 }

@@ -90,7 +90,7 @@ final class EpochClusters implements Clusters {
     private volatile List<Epoch> needed = List.of();
 
     private final Map<Epoch, ClusterClient> clients = new HashMap<>();
-    /** The epochs whose members run on this node, or have tried. */
+    /** By epoch whose member runs on this node, or has tried: its service. Unlike {@link #running}, it has it before the first entry. */
     private final Map<Epoch, LedgerService> started = new HashMap<>();
     /** Run when the store is durable. */
     private final List<Runnable> waiting = new ArrayList<>();

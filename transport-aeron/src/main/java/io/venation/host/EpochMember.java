@@ -47,7 +47,7 @@ final class EpochMember implements AutoCloseable {
     private static final String MESSAGE_TERM_LENGTH = "128k";
 
     /** Small, because the driver pauses the running cluster while it allocates the three terms of a new log. */
-    static final int LOG_TERM_LENGTH = 1 << 20;
+    static final int LOG_BUFFER_LENGTH = 1 << 20;
 
     private static final long HEARTBEAT_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long CANVASS_NS = TimeUnit.SECONDS.toNanos(5);
@@ -114,7 +114,7 @@ final class EpochMember implements AutoCloseable {
         // On a full disk, a failed start leaves an empty file. Aeron cannot open it.
         IoUtil.delete(marks, true);
         final Aeron aeron = site.connect();
-        final EpochClock clock = aeron.context().epochClock(); // that of the system can jump
+        final EpochClock clock = aeron.context().epochClock(); // the system clock can jump
         final ConsensusModule.Context context = new ConsensusModule.Context();
         final CommitGuard guard = new CommitGuard(context, clock, onElection, onEnd);
         module = ConsensusModule.launch(context.clusterId(streams.clusterId(epoch))
@@ -135,7 +135,7 @@ final class EpochMember implements AutoCloseable {
                 .logStreamId(streams.id(Stream.LOG, epoch))
                 .consensusStreamId(streams.id(Stream.CONSENSUS, epoch))
                 .ingressStreamId(streams.id(Stream.INGRESS, epoch))
-                .logChannel("aeron:udp?term-length=" + LOG_TERM_LENGTH)
+                .logChannel("aeron:udp?term-length=" + LOG_BUFFER_LENGTH)
                 .ingressChannel("aeron:udp?term-length=" + MESSAGE_TERM_LENGTH)
                 .egressChannel("aeron:udp?term-length=" + MESSAGE_TERM_LENGTH) // a client must not choose it
                 .consensusChannel("aeron:udp?term-length=64k")
@@ -204,7 +204,7 @@ final class EpochMember implements AutoCloseable {
     /**
      * Counts an error of the module. Returns whether the present election cannot succeed.
      *
-     * <p>Aeron repeats an election from the committed position. If that position is wrong, only a new start helps, which applies the
+     * <p>Aeron repeats an election from the committed position. If that position is wrong, the member must start again. It then applies the
      * log from its beginning.
      */
     private boolean hasElectionFailed(final ConsensusModule.Context context) {

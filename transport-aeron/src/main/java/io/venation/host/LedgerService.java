@@ -14,8 +14,6 @@ import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerNode;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -62,8 +60,8 @@ final class LedgerService implements ClusteredService {
     /** Sessions whose clients did not receive the last answer in time. */
     private final Set<Long> slowSessions = new HashSet<>();
 
-    /** See {@link #afterElection}. */
-    private final Deque<Runnable> waiting = new ArrayDeque<>();
+    /** See {@link #afterElection}; or null. Only actions of {@link #thread} use this field. */
+    private Runnable waiting;
 
     private volatile boolean isElecting = true;
     private volatile boolean isLeader;
@@ -115,15 +113,17 @@ final class LedgerService implements ClusteredService {
         thread.run(this::runWaiting);
     }
 
-    /** Runs an action as soon as the member is in no election. Call this method on the thread of the ledger. */
+    /** Runs an action as soon as the member is in no election, instead of one that still waits. Call this method on the thread of the ledger. */
     void afterElection(final Runnable action) {
-        waiting.add(action);
+        waiting = action;
         runWaiting();
     }
 
     private void runWaiting() {
-        while (!isElecting && !waiting.isEmpty()) {
-            waiting.remove().run();
+        if (!isElecting && waiting != null) {
+            final Runnable action = waiting;
+            waiting = null;
+            action.run();
         }
     }
 

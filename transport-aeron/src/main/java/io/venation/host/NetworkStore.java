@@ -600,7 +600,7 @@ final class NetworkStore implements FrameHost, StoreAccess {
 
     @Override
     public long submit(final StoreCommand command) throws IOException {
-        // with a receipt, because a lost leader can have answered before a majority had the command
+        // with a receipt, so that a majority has confirmed the result
         return StoreLedger.result(Requests.await(ledger.submit(new UnsafeBuffer(command.toBytes()), true))
                 .result());
     }

@@ -392,14 +392,14 @@ final class ClusterLedgerTest {
         errors.clear(); // it can fail again before there is space
     }
 
-    /** No election succeeds from a committed position that is in the last entry, or beyond it. */
+    /** An election cannot succeed if the committed position is inside the last entry, or after the end of the log. */
     @ParameterizedTest
     @ValueSource(longs = {-32, 32})
     void shouldStartAMemberAgainAfterAWrongCommit(final long difference) throws Exception {
         final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
         put(node, "blue", true);
         final Path log = folder.resolve("a/ledger/epoch-1-0");
-        try (Aeron aeron = connectToDriver(folder.resolve("a/ledger/epoch-1-0"));
+        try (Aeron aeron = connectToDriver(log);
                 AeronArchive archive = AeronArchive.connect(new AeronArchive.Context()
                         .aeron(aeron)
                         .controlRequestChannel(IPC)

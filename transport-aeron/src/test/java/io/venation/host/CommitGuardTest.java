@@ -54,8 +54,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Brings real members into the situations that {@link CommitGuard} corrects. These last only for moments if they occur by themselves. So the
- * tests send some messages of the election in the name of another member.
+ * Produces the cases that {@link CommitGuard} corrects, with real members. These cases are normally too short to test. So the tests forge
+ * messages of the election.
  */
 @Timeout(120)
 final class CommitGuardTest {
@@ -109,7 +109,7 @@ final class CommitGuardTest {
         }
 
         /** Returns a number that grows with each start of the member. */
-        long start() {
+        long incarnation() {
             final int id = find(AeronCounters.CLUSTER_COMMIT_POSITION_TYPE_ID);
             return id < 0 ? -1 : counters.getCounterRegistrationId(id);
         }
@@ -135,7 +135,7 @@ final class CommitGuardTest {
             }
         }
 
-        /** Makes this member vote for another one, which never learns of it. */
+        /** Makes this member vote for another member, which is not a real candidate. */
         void vote(final long term) throws Exception {
             new RequestVoteEncoder()
                     .wrapAndApplyHeader(message, 0, new MessageHeaderEncoder())
@@ -149,7 +149,7 @@ final class CommitGuardTest {
         }
 
         /** Writes the message of a new leader that has the same log as this member, and has committed it up to a position. */
-        NewLeadershipTermEncoder announceLeader(final long position) {
+        NewLeadershipTermEncoder encodeAnnouncement(final long position) {
             final long term = lastTerm().leadershipTermId;
             return new NewLeadershipTermEncoder()
                     .wrapAndApplyHeader(message, 0, new MessageHeaderEncoder())
@@ -246,7 +246,7 @@ final class CommitGuardTest {
         return outcome;
     }
 
-    /** A former leader returns with a long log of its own term, and the third member is cut off. */
+    /** The leader is cut off from both followers. A forged report claims that one of them has a long log of the previous term. */
     @Test
     void shouldNotCountTheLogOfAFormerLeader() throws Exception {
         launchMembers();
@@ -258,7 +258,7 @@ final class CommitGuardTest {
                     .logPosition(Long.MAX_VALUE)
                     .followerMemberId(leader.otherId);
             final CompletableFuture<Outcome> outcome = submitAlone(index, leader);
-            // The stream holds less than this, so the leader has then read the first reports.
+            // Sending twice the length of the buffer ensures that the leader has read the first reports.
             Turns.until(() -> leader.send() > 2L * leader.consensus.termBufferLength());
             assertFalse(outcome.isDone(), "only the leader has the command");
 
@@ -267,7 +267,7 @@ final class CommitGuardTest {
         }
     }
 
-    /** The member starts again, and a leader lets it apply only the first term. That leader must still find the last term in its log. */
+    /** After a restart, a forged leader commits only the first entry. The member must still accept messages that name its true last term. */
     @Test
     void shouldKeepTheLastTermAfterItHasAppliedAnEarlierOne() throws Exception {
         launchMembers();
@@ -282,11 +282,11 @@ final class CommitGuardTest {
         nodes.set(index, launch(index, null));
 
         try (Probe member = new Probe(index)) {
-            final NewLeadershipTermEncoder announcement = member.announceLeader(CommitGuard.TERM_EVENT_LENGTH);
+            final NewLeadershipTermEncoder announcement = member.encodeAnnouncement(CommitGuard.TERM_EVENT_LENGTH);
             Turns.until(() -> member.send() > 0 && member.committed() > 0);
             assertEquals(CommitGuard.TERM_EVENT_LENGTH, member.committed());
 
-            // The member ignores an announcement for another last term.
+            // If its last term had decreased, the member would ignore the following announcements.
             final long sent = member.consensus.position();
             Turns.until(() -> member.send() > sent + 2L * member.consensus.termBufferLength());
             announcement.commitPosition(Long.MAX_VALUE);
@@ -314,7 +314,7 @@ final class CommitGuardTest {
         launchMembers();
         final int index = leader();
         try (Probe member = new Probe(index)) {
-            final long start = member.start();
+            final long incarnation = member.incarnation();
             final long recordingId = member.lastTerm().recordingId;
             final CompletableFuture<Outcome> outcome = submitAlone(index, member);
             final long end = member.recorded(recordingId);
@@ -322,11 +322,14 @@ final class CommitGuardTest {
             final long committed = member.committed();
             assumeTrue(committed < end, "the leader has resigned too early");
 
-            final NewLeadershipTermEncoder announcement = member.announceLeader(Long.MAX_VALUE);
+            final NewLeadershipTermEncoder announcement = member.encodeAnnouncement(Long.MAX_VALUE);
             Turns.until(() -> member.send() > 0 && member.committed() >= end);
-            announcement.nextTermBaseLogPosition(committed);
-            Turns.until(() -> member.send() > 0 && member.lastTerm().logPosition == committed);
-            Turns.until(() -> member.start() > start);
+            announcement.nextTermBaseLogPosition(committed); // the next term begins before the applied command
+            Turns.until(() -> {
+                member.send();
+                return member.lastTerm().logPosition == committed;
+            });
+            Turns.until(() -> member.incarnation() > incarnation);
 
             network.heal();
             assertArrayEquals(DONE, outcome.get().result(), "the client has repeated it");
@@ -336,7 +339,7 @@ final class CommitGuardTest {
     }
 
     @Test
-    void shouldKnowTheLengthOfTheFirstEventOfATerm() throws Exception {
+    void shouldMatchTheLengthOfAeronsTermEvent() throws Exception {
         network = new CutNetwork(1, 0, PORT_COUNT);
         nodes.add(launch(0, null));
         put(nodes.getFirst(), "blue");
@@ -351,6 +354,6 @@ final class CommitGuardTest {
     @ParameterizedTest
     @CsvSource({"0, 96", "928, 1024", "960, 1120", "992, 1120", "1024, 1120", "2016, 2144"})
     void shouldCountTheEventOfTheNextTermAndThePaddingBeforeIt(final long termEnd, final long limit) {
-        assertEquals(limit, CommitGuard.limit(termEnd, 1_024));
+        assertEquals(limit, CommitGuard.positionLimit(termEnd, 1_024));
     }
 }

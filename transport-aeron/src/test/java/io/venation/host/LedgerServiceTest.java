@@ -37,12 +37,13 @@ final class LedgerServiceTest {
     }
 
     @Test
-    void shouldHoldActionsDuringElections() {
+    void shouldHoldTheLastActionDuringAnElection() {
         final List<Integer> done = new ArrayList<>();
         try (NodeThread thread = new NodeThread("ledger", () -> {}, Throwable::printStackTrace)) {
             final LedgerService service = new LedgerService(null, thread, ClusterStreams.MAIN, epoch);
             final Supplier<List<Integer>> soon =
                     () -> thread.call(() -> List.copyOf(done)).join();
+            thread.run(() -> service.afterElection(() -> done.add(0)));
             thread.run(() -> service.afterElection(() -> done.add(1)));
             assertEquals(List.of(), soon.get());
 
