@@ -46,6 +46,9 @@ public final class BenchLedgerCommand implements VenationCommand {
     /** Most commands without an answer. */
     static final int WINDOW = 4_000;
 
+    /** The same for a second measurement. It shows how much the rate depends on this number. */
+    private static final int SMALL_WINDOW = 64;
+
     private static final int KEY_LENGTH = 16;
     private static final long PAUSE_MS = 1_500;
     /** Time after a hand-over in which the members end the old cluster, and delete its log. */
@@ -135,10 +138,12 @@ public final class BenchLedgerCommand implements VenationCommand {
     /** The results of a ledger in all rounds. */
     private static final class Figure {
         private final double[] perSecond;
+        private final double[] smallPerSecond;
         private final Histogram times = new Histogram(TimeUnit.MINUTES.toMicros(1), 3);
 
         Figure(final int rounds) {
             perSecond = new double[rounds];
+            smallPerSecond = new double[rounds];
         }
     }
 
@@ -200,7 +205,9 @@ public final class BenchLedgerCommand implements VenationCommand {
                 }
             }
         }
-        output.line("%-20s %12s %25s %9s %9s", "", "commands/s", "min..max", "p50, ms", "p99, ms");
+        output.line(
+                "%-20s %12s %25s %13s %9s %9s",
+                "", "commands/s", "min..max", SMALL_WINDOW + " at a time", "p50, ms", "p99, ms");
         figures.forEach(this::row);
     }
 
@@ -209,6 +216,7 @@ public final class BenchLedgerCommand implements VenationCommand {
         final Figure figure = figures.computeIfAbsent(variant, name -> new Figure(rounds));
         load.run(ledger, 1, seconds, figure.times);
         figure.perSecond[round] = load.run(ledger, WINDOW, seconds, null);
+        figure.smallPerSecond[round] = load.run(ledger, SMALL_WINDOW, seconds, null);
         output.line("round %d: %-20s %,12.0f commands/s", round + 1, variant, figure.perSecond[round]);
     }
 
@@ -228,15 +236,17 @@ public final class BenchLedgerCommand implements VenationCommand {
     private void row(final String variant, final Figure figure) {
         Arrays.sort(figure.perSecond);
         final double median = figure.perSecond[rounds / 2];
+        final double smallMedian = Spread.of(figure.smallPerSecond).median();
         final double medianMs = figure.times.getValueAtPercentile(50) / 1e3;
         final double slowMs = figure.times.getValueAtPercentile(99) / 1e3;
         output.line(
-                "%-20s %,12.0f %,12.0f..%-,11.0f %9.2f %9.2f",
-                variant, median, figure.perSecond[0], figure.perSecond[rounds - 1], medianMs, slowMs);
+                "%-20s %,12.0f %,12.0f..%-,11.0f %,13.0f %9.2f %9.2f",
+                variant, median, figure.perSecond[0], figure.perSecond[rounds - 1], smallMedian, medianMs, slowMs);
         final Map<String, Object> row = output.row("ledger", variant);
         row.put("commands_per_s", median);
         row.put("commands_per_s_min", figure.perSecond[0]);
         row.put("commands_per_s_max", figure.perSecond[rounds - 1]);
+        row.put("commands_per_s_small_window", smallMedian);
         row.put("p50_ms", medianMs);
         row.put("p99_ms", slowMs);
     }
