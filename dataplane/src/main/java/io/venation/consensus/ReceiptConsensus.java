@@ -587,9 +587,13 @@ public class ReceiptConsensus implements Protocol {
     }
 
     /** Handles a block that is an ancestor of a certified one. So a quorum has checked it. */
-    private void onFound(final Digest from, final Block block) {
-        final Digest id = block.id(scope);
+    private void onFound(final Digest from, final Block found) {
+        final Digest id = found.id(scope);
         if (missing.receiveBlock(id)) {
+            // The id covers only the encoded block, which has the keys of the signers instead of their ids. In a
+            // simulation, a block
+            // arrives without encoding, so a liar can change those ids.
+            final Block block = ConsensusTypes.block(ConsensusTypes.toBytes(found));
             blocks.add(id, block);
             chain.learn(block.parent());
             learn(block.timeouts());

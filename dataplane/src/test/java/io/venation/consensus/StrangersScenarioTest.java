@@ -13,6 +13,14 @@ final class StrangersScenarioTest extends ScenarioContract {
         super(StrangersScenario::new, 10, 10);
     }
 
+    /** With this seed, a liar sends a requested block in which a vote names another member than its key does. */
+    @Test
+    void shouldUseOnlyWhatTheIdOfABlockCovers() {
+        assertNull(new Simulation(StrangersScenario::new)
+                .run(3_518_718_591_371_362_709L, EnumSet.allOf(Fault.class), null)
+                .failure());
+    }
+
     @Test
     void shouldWorkWithEncodedMessagesAndRealSignatures() {
         assertNull(new Simulation(StrangersScenario::new)
