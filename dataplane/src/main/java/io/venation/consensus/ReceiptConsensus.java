@@ -590,9 +590,8 @@ public class ReceiptConsensus implements Protocol {
     private void onFound(final Digest from, final Block found) {
         final Digest id = found.id(scope);
         if (missing.receiveBlock(id)) {
-            // The id covers only the encoded block, which has the keys of the signers instead of their ids. In a
-            // simulation, a block
-            // arrives without encoding, so a liar can change those ids.
+            // The id covers only the encoded block, which has the keys of the signers instead of their ids.
+            // In a simulation, a block arrives without encoding, so a liar can change those ids.
             final Block block = ConsensusTypes.block(ConsensusTypes.toBytes(found));
             blocks.add(id, block);
             chain.learn(block.parent());

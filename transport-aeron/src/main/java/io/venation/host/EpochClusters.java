@@ -90,7 +90,7 @@ final class EpochClusters implements Clusters {
     private volatile List<Epoch> needed = List.of();
 
     private final Map<Epoch, ClusterClient> clients = new HashMap<>();
-    /** By epoch whose member runs on this node, or has tried: its service. Unlike {@link #running}, it has it before the first entry. */
+    /** The service of each epoch whose member this node has started. {@link #running} can get it only after the first entry. */
     private final Map<Epoch, LedgerService> started = new HashMap<>();
     /** Run when the store is durable. */
     private final List<Runnable> waiting = new ArrayList<>();
