@@ -39,6 +39,10 @@ final class CommitGuard implements ClusterClock, ThreadFactory {
                     + NewLeadershipTermEventEncoder.BLOCK_LENGTH,
             FrameDescriptor.FRAME_ALIGNMENT);
 
+    /** Message for the user if {@link #restartIfTruncated} acts. */
+    static final String TRUNCATED =
+            "a new leader of the ledger has removed commands that this member had applied. The member starts again";
+
     private static final VarHandle MEMBERS = field("ConsensusModuleAgent", "activeMembers");
     private static final VarHandle ELECTION = field("ConsensusModuleAgent", "election");
     private static final VarHandle LEADER = field("Election", "leaderMember");
@@ -202,6 +206,7 @@ final class CommitGuard implements ClusterClock, ThreadFactory {
                 && (long) LOG_END.get(election)
                         < context.commitPositionCounter().get()) {
             isTruncated = true;
+            context.errorHandler().onError(new IllegalStateException(TRUNCATED));
             onEnd.run();
         }
     }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.aeron.Aeron;
 import io.aeron.AeronCounters;
@@ -39,7 +38,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
@@ -62,12 +63,16 @@ final class CommitGuardTest {
     private static final int PORT_COUNT = 5;
     private static final int MEMBER_COUNT = 3;
     private static final int VALUE_LENGTH = 1_000;
+    private static final int ATTEMPT_LIMIT = 10;
     private static final byte[] DONE = {OrderedMap.DONE};
 
     @TempDir
     private Path folder;
 
     private final List<VenationNode> nodes = new ArrayList<>();
+    /** Each test disturbs the members, so errors are normal. Each begins with the index of its node. */
+    private final Set<String> errors = ConcurrentHashMap.newKeySet();
+
     private CutNetwork network;
     private Epoch epoch;
 
@@ -195,7 +200,7 @@ final class CommitGuardTest {
                 .address(network.address(index + 1))
                 .invitation(invitation)
                 .ledger(OrderedMap::new)
-                .onError(_ -> {})); // each test disturbs the members
+                .onError(error -> errors.add(index + ": " + error.getMessage())));
     }
 
     /** Launches three nodes, and makes them the members of epoch 2. */
@@ -236,35 +241,50 @@ final class CommitGuardTest {
         assertArrayEquals(DONE, submit(node, key, false).get().result());
     }
 
-    /** Cuts the leader off, and lets it record a command. After a long pause of this JVM, it can resign before that. */
-    private CompletableFuture<Outcome> submitAlone(final int index, final Probe leader) throws Exception {
-        final long recordingId = leader.lastTerm().recordingId;
-        network.cut(List.of(index + 1), List.of((index + 1) % MEMBER_COUNT + 1, (index + 2) % MEMBER_COUNT + 1));
-        final long before = leader.recorded(recordingId);
-        final CompletableFuture<Outcome> outcome = submit(nodes.get(index), "alone", false);
-        Turns.until(() -> leader.recorded(recordingId) > before + VALUE_LENGTH || !leader.leads());
-        return outcome;
+    /** Checks a leader that is cut off, and has recorded a command. */
+    private interface AloneCheck {
+        /** Returns false if the leader has resigned too early for the check. A long pause of this JVM can cause that. */
+        boolean run(Probe leader, CompletableFuture<Outcome> outcome) throws Exception;
+    }
+
+    /** Cuts the leader off and submits a command to it, until a check is complete. Returns the index of that leader. */
+    private int checkAlone(final AloneCheck check) throws Exception {
+        for (int attempt = 0; attempt < ATTEMPT_LIMIT; attempt++) {
+            final int index = leader();
+            try (Probe leader = new Probe(index)) {
+                final long recordingId = leader.lastTerm().recordingId;
+                network.cut(
+                        List.of(index + 1), List.of((index + 1) % MEMBER_COUNT + 1, (index + 2) % MEMBER_COUNT + 1));
+                final long before = leader.recorded(recordingId);
+                final CompletableFuture<Outcome> outcome = submit(nodes.get(index), "alone " + attempt, false);
+                Turns.until(() -> leader.recorded(recordingId) > before + VALUE_LENGTH || !leader.leads());
+                final boolean isComplete = leader.leads() && check.run(leader, outcome);
+
+                network.heal();
+                assertArrayEquals(DONE, outcome.get().result(), "the client repeats the command if necessary");
+                if (isComplete) {
+                    return index;
+                }
+            }
+        }
+        throw new AssertionError("the leader has resigned too early in each attempt");
     }
 
     /** The leader is cut off from both followers. A forged report claims that one of them has a long log of the previous term. */
     @Test
     void shouldNotCountTheLogOfAFormerLeader() throws Exception {
         launchMembers();
-        final int index = leader();
-        try (Probe leader = new Probe(index)) {
+        checkAlone((leader, outcome) -> {
             new CanvassPositionEncoder()
                     .wrapAndApplyHeader(leader.message, 0, new MessageHeaderEncoder())
                     .logLeadershipTermId(leader.term() - 1)
                     .logPosition(Long.MAX_VALUE)
                     .followerMemberId(leader.otherId);
-            final CompletableFuture<Outcome> outcome = submitAlone(index, leader);
             // Sending twice the length of the buffer ensures that the leader has read the first reports.
             Turns.until(() -> leader.send() > 2L * leader.consensus.termBufferLength());
             assertFalse(outcome.isDone(), "only the leader has the command");
-
-            network.heal();
-            assertArrayEquals(DONE, outcome.get().result());
-        }
+            return leader.leads();
+        });
     }
 
     /** After a restart, a forged leader commits only the first entry. The member must still accept messages that name its true last term. */
@@ -312,15 +332,14 @@ final class CommitGuardTest {
     @Test
     void shouldStartAgainIfAnAppliedCommandIsRemoved() throws Exception {
         launchMembers();
-        final int index = leader();
-        try (Probe member = new Probe(index)) {
+        final int index = checkAlone((member, _) -> {
             final long incarnation = member.incarnation();
-            final long recordingId = member.lastTerm().recordingId;
-            final CompletableFuture<Outcome> outcome = submitAlone(index, member);
-            final long end = member.recorded(recordingId);
+            final long end = member.recorded(member.lastTerm().recordingId);
             Turns.until(() -> !member.leads());
             final long committed = member.committed();
-            assumeTrue(committed < end, "the leader has resigned too early");
+            if (committed >= end) {
+                return false;
+            }
 
             final NewLeadershipTermEncoder announcement = member.encodeAnnouncement(Long.MAX_VALUE);
             Turns.until(() -> member.send() > 0 && member.committed() >= end);
@@ -330,10 +349,9 @@ final class CommitGuardTest {
                 return member.lastTerm().logPosition == committed;
             });
             Turns.until(() -> member.incarnation() > incarnation);
-
-            network.heal();
-            assertArrayEquals(DONE, outcome.get().result(), "the client has repeated it");
-        }
+            return true;
+        });
+        assertTrue(errors.contains(index + ": " + CommitGuard.TRUNCATED), errors::toString);
         nodes.get((index + 1) % MEMBER_COUNT).close();
         assertNotNull(submit(nodes.get(index), "blue", true).get().receipt(), "the other two sign the same state");
     }
