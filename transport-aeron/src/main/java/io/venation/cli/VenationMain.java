@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Properties;
 import java.util.ServiceLoader;
+import java.util.concurrent.ExecutionException;
 import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -250,6 +251,7 @@ public final class VenationMain implements Runnable {
         return switch (e) {
             case CommandFailure failure -> failure.getMessage();
             case UncheckedIOException unchecked -> describe(unchecked.getCause());
+            case ExecutionException task when task.getCause() != null -> describe(task.getCause());
             case FileSystemException failure -> OsError.of(failure.getFile(), failure);
             case IOException failure when failure.getMessage() != null -> failure.getMessage();
             case OutOfMemoryError error -> "out of memory: " + error.getMessage();
