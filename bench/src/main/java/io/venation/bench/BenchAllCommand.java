@@ -42,7 +42,10 @@ public final class BenchAllCommand implements VenationCommand {
     private static final List<String> OTHERS =
             List.of("kernels", "replicate", "store", "tree", "sync", "handshake", "link", "ledger", "network");
 
-    private static final int QUICK_JVMS = Spread.COUNT_MINIMUM;
+    /** A heap that grows touches new pages, which is slow in a virtual machine. That would slow down the libraries that allocate. */
+    private static final List<String> SURVEY_OPTIONS = List.of("-Xmn32m");
+
+    private static final int QUICK_JVMS = 9;
     private static final int QUICK_MILLIS = 80;
     private static final int JVMS = 15;
     private static final int MILLIS = 200;
@@ -50,7 +53,7 @@ public final class BenchAllCommand implements VenationCommand {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--quick", description = "Take about seven minutes instead of an hour or more.")
+    @Option(names = "--quick", description = "Take about nine minutes instead of an hour or more.")
     private boolean quick;
 
     @Option(
@@ -69,15 +72,15 @@ public final class BenchAllCommand implements VenationCommand {
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            defaultValue = "13",
+            defaultValue = "9",
             description = "Rounds in each JVM (default ${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(
             names = "--millis",
             paramLabel = "N",
-            description =
-                    "Duration of each measurement (default " + MILLIS + " ms, with --quick " + QUICK_MILLIS + ").")
+            description = "Duration of each measurement; twice that for latency (default " + MILLIS
+                    + " ms, with --quick " + QUICK_MILLIS + ").")
     private Integer millis;
 
     @Option(
@@ -90,6 +93,9 @@ public final class BenchAllCommand implements VenationCommand {
 
     @Option(names = "--json", description = "Print the content of " + Results.FILE + " instead of tables.")
     private boolean json;
+
+    @Option(names = "--survey", hidden = true, description = "Be one of the JVMs: measure, and print all rounds.")
+    private boolean isSurvey;
 
     private Console console;
 
@@ -108,8 +114,12 @@ public final class BenchAllCommand implements VenationCommand {
         }
         console = Console.of(spec);
         Interruption.defer();
+        if (isSurvey) {
+            console.line(Json.of(new Survey(rounds, durationMs).run().json()));
+            return VenationMain.EXIT_OK;
+        }
         Machine.facts().forEach((name, value) -> line("%-16s %s".formatted(name, value)));
-        final Results results = jvmCount == 1 ? new Survey(rounds, durationMs).run() : measure(jvmCount, durationMs);
+        final Results results = measure(jvmCount, durationMs);
         print(results);
         final Map<String, String> outputs = new LinkedHashMap<>();
         write(results, outputs);
@@ -118,7 +128,7 @@ public final class BenchAllCommand implements VenationCommand {
             line("");
             line("$ venation bench " + other);
             final List<String> lines = new ArrayList<>();
-            isComplete &= run(other, lines);
+            isComplete &= run(other, List.of(), lines);
             lines.forEach(this::line);
             outputs.put("venation bench " + other, String.join("\n", lines));
             write(results, outputs); // an interruption loses only the running benchmark
@@ -137,7 +147,7 @@ public final class BenchAllCommand implements VenationCommand {
             final String name = "JVM " + (all.size() + 1) + " of " + jvmCount;
             console.error("measuring in " + name);
             final List<String> lines = new ArrayList<>();
-            if (!run("all --quick --jvms 1 --json --rounds " + rounds + " --millis " + durationMs, lines)) {
+            if (!run("all --survey --rounds " + rounds + " --millis " + durationMs, SURVEY_OPTIONS, lines)) {
                 throw new CommandFailure(name + " has failed, so there is no result");
             }
             all.add(Results.parse(
@@ -152,7 +162,7 @@ public final class BenchAllCommand implements VenationCommand {
 
     private void print(final Results results) {
         final String format = "%-32s %-26s %s";
-        for (final Topic topic : Topic.values()) {
+        for (final Topic topic : results.topics()) {
             line("");
             line(format.formatted(topic.title.split(" against")[0], topic.unit, "ratio"));
             results.of(topic)
@@ -168,8 +178,10 @@ public final class BenchAllCommand implements VenationCommand {
     }
 
     /** Runs a benchmark in a new JVM, and adds its output to a list. If it fails, prints the reason and returns false. */
-    private boolean run(final String benchmark, final List<String> lines) throws IOException, InterruptedException {
+    private boolean run(final String benchmark, final List<String> options, final List<String> lines)
+            throws IOException, InterruptedException {
         final List<String> command = new ArrayList<>(ChildJvm.command(VenationMain.class.getName(), "bench"));
+        command.addAll(1, options);
         command.addAll(List.of(benchmark.strip().split(" +")));
         final Path file = Files.createTempFile("venation-bench-", ".txt");
         final Process process = new ProcessBuilder(command)

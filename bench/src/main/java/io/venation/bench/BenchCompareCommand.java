@@ -64,6 +64,11 @@ public final class BenchCompareCommand implements VenationCommand {
             return after.median() / before.median() - 1;
         }
 
+        boolean isOtherDistance() {
+            final double factor = after.median() / before.median();
+            return series.topic() == Series.Topic.DISTANCE && Math.min(factor, 1 / factor) < Results.NEAR_FACTOR;
+        }
+
         boolean exceedsNoise() {
             return isReliable && !before.overlaps(after);
         }
@@ -85,7 +90,11 @@ public final class BenchCompareCommand implements VenationCommand {
         });
         final List<Difference> differences = differences(before, after);
         if (differences.stream().anyMatch(difference -> !difference.isReliable())) {
-            console.error("the noise is unknown, because a run has fewer than " + Spread.COUNT_MINIMUM + " JVMs");
+            console.error("the noise is unknown, because fewer than " + Spread.COUNT_MINIMUM
+                    + " JVMs of a run have usable rounds");
+        }
+        if (differences.stream().anyMatch(Difference::isOtherDistance)) {
+            console.error("the distance between the cores differs, which changes the ratios of throughput and latency");
         }
         if (json) {
             console.line(Json.of(

@@ -164,10 +164,12 @@ public final class BenchGuardCommand implements VenationCommand {
                     new Throughput()
                             .add("raw", () -> aeron.raw(AeronWays.IPC))
                             .add("sealed", () -> aeron.sealed(AeronWays.IPC)));
-            final PingPong pingPong = new PingPong("aeron:ipc", "aeron:ipc", 10_000);
+            final PingPong pingPong = new PingPong("aeron:ipc", "aeron:ipc");
             for (int round = 0; round < ROUNDS; round++) {
-                final Histogram raw = pingPong.measure(plane, PingPong.Variant.RAW, TimeUnit.SECONDS.toNanos(2));
-                final Histogram sealed = pingPong.measure(plane, PingPong.Variant.SEALED, TimeUnit.SECONDS.toNanos(2));
+                final Histogram raw =
+                        pingPong.measure(plane, PingPong.Variant.RAW, 10_000, TimeUnit.SECONDS.toNanos(2));
+                final Histogram sealed =
+                        pingPong.measure(plane, PingPong.Variant.SEALED, 10_000, TimeUnit.SECONDS.toNanos(2));
                 put(
                         ratios,
                         "ping-pong ipc raw / sealed",

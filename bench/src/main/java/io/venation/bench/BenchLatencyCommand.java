@@ -110,8 +110,8 @@ public final class BenchLatencyCommand implements VenationCommand {
 
     private PingPong pingPong(final String transport) {
         return switch (transport) {
-            case "ipc" -> new PingPong("aeron:ipc", "aeron:ipc", framesPerSecond);
-            case "udp" -> new PingPong(AeronWays.loopback(), AeronWays.loopback(), framesPerSecond);
+            case "ipc" -> new PingPong("aeron:ipc", "aeron:ipc");
+            case "udp" -> new PingPong(AeronWays.loopback(), AeronWays.loopback());
             default ->
                 throw new ParameterException(spec.commandLine(), "--transport=" + transport + ": must be ipc or udp");
         };
@@ -126,7 +126,7 @@ public final class BenchLatencyCommand implements VenationCommand {
             for (final PingPong.Variant variant : PingPong.Variant.values()) {
                 Interruption.require();
                 turns.computeIfAbsent(variant, v -> new ArrayList<>())
-                        .add(pingPong.measure(plane, variant, TimeUnit.SECONDS.toNanos(seconds)));
+                        .add(pingPong.measure(plane, variant, framesPerSecond, TimeUnit.SECONDS.toNanos(seconds)));
             }
         }
         final Map<PingPong.Variant, Double> p50 = new EnumMap<>(PingPong.Variant.class);

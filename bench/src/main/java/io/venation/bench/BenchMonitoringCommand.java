@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -41,7 +42,7 @@ import picocli.CommandLine.Spec;
         description = "Measure a sealed stream through shared memory, in turns with and without monitoring.",
         footer = {
             "",
-            "Each measurement takes one second. With monitoring, a client in the same process reads /status and /metrics once, and"
+            "Each measurement takes one second. With monitoring, a client in the same process reads /status and /metrics, and"
                     + " the flight recorder records the metrics. The third measurement of a round adds the default events of the JVM,"
                     + " with its profiler. The counters of a stream cannot be turned off.",
             "",
@@ -51,9 +52,6 @@ import picocli.CommandLine.Spec;
 public final class BenchMonitoringCommand implements VenationCommand {
     /** The page, {@code top} and the flight recorder read the metrics at this interval. */
     private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(1);
-
-    /** Time before each measurement, in which the receiver takes the frames of the previous one. */
-    private static final long START_NS = TimeUnit.MILLISECONDS.toNanos(40);
 
     /** After the start or the end of a recording, the JVM writes events and compiles. A running recording does not repeat this. */
     private static final long PAUSE_MS = 150;
@@ -84,6 +82,14 @@ public final class BenchMonitoringCommand implements VenationCommand {
             description = "Rounds before the first measured one (default ${DEFAULT-VALUE}).")
     private int warmUpRounds;
 
+    @Option(
+            names = "--readings",
+            paramLabel = "N",
+            defaultValue = "1",
+            description =
+                    "Read and record the metrics so many times per second, to make a small cost visible (default ${DEFAULT-VALUE}).")
+    private int readingCount;
+
     @Option(names = "--json", description = "Print a JSON array instead of text.")
     private boolean json;
 
@@ -102,19 +108,25 @@ public final class BenchMonitoringCommand implements VenationCommand {
         if (rounds < 1 || warmUpRounds < 0) {
             throw new ParameterException(spec.commandLine(), "--rounds must be at least 1, and --warm-up at least 0");
         }
+        if (readingCount < 1 || readingCount > 50) {
+            throw new ParameterException(spec.commandLine(), "--readings must be from 1 to 50");
+        }
         final Console console = Console.of(spec);
         Interruption.defer();
         final Window[][] windows = new Window[VARIANTS.size()][rounds];
-        final List<Map<String, String>> settings = List.of(
-                Map.of(),
-                Map.of("io.venation.Metric#enabled", "true"),
-                Configuration.getConfiguration("default").getSettings());
+        final Map<String, String> metrics = Map.of(
+                "io.venation.Metric#enabled", "true", "io.venation.Metric#period", WINDOW_NS / readingCount + " ns");
+        final Map<String, String> all =
+                new HashMap<>(Configuration.getConfiguration("default").getSettings());
+        all.putAll(metrics);
+        final List<Map<String, String>> settings = List.of(Map.of(), metrics, all);
         try (LatticePlane plane = LatticePlane.launch();
                 FrameWay stream = new AeronWays(plane).sealed(AeronWays.IPC);
                 StatusPage page = StatusPage.open(
                         spec.qualifiedName(), Path.of("").toAbsolutePath(), new CounterMetrics(plane.aeron()));
-                Throughput.Threads threads = new Throughput.Threads();
+                ThreadPair threads = new ThreadPair();
                 ExecutorService client = Executors.newSingleThreadExecutor()) {
+            threads.pin();
             for (int round = -warmUpRounds; round < rounds; round++) {
                 if (round >= 0 && round % PROGRESS_ROUNDS == 0) {
                     console.error("round " + (round + 1) + " of " + rounds);
@@ -137,32 +149,37 @@ public final class BenchMonitoringCommand implements VenationCommand {
         return 0;
     }
 
-    private static Window measure(final Throughput.Threads threads, final FrameWay stream)
+    private static Window measure(final ThreadPair threads, final FrameWay stream)
             throws InterruptedException, ExecutionException {
         final long beforeNs = SYSTEM.getProcessCpuTime();
-        final Throughput.Window window = threads.run(stream, START_NS, WINDOW_NS);
+        final Throughput.Window window = Throughput.run(threads, stream, Throughput.RESUME_NS, WINDOW_NS);
         final long otherNs = SYSTEM.getProcessCpuTime() - beforeNs - window.cpuNs();
-        return new Window(window.gbPerS(), (double) otherNs / (START_NS + WINDOW_NS));
+        return new Window(window.gbPerS(), (double) otherNs / (Throughput.RESUME_NS + WINDOW_NS));
     }
 
-    /** Reads both views in the middle of a measurement. Returns their length. */
-    private static int read(final StatusPage page) throws IOException, InterruptedException {
-        TimeUnit.NANOSECONDS.sleep(START_NS + WINDOW_NS / 2);
+    /** Reads both views at even intervals during a measurement. Returns their length. */
+    private int read(final StatusPage page) throws IOException, InterruptedException {
+        final long startNs = System.nanoTime() + Throughput.RESUME_NS;
         int length = 0;
-        for (final String path : List.of("status", "metrics")) {
-            try (InputStream body = URI.create(page.address() + path)
-                    .toURL()
-                    .openConnection(Proxy.NO_PROXY)
-                    .getInputStream()) {
-                length += body.readAllBytes().length;
+        for (int i = 0; i < readingCount; i++) {
+            TimeUnit.NANOSECONDS.sleep(startNs + (2 * i + 1) * WINDOW_NS / (2 * readingCount) - System.nanoTime());
+            for (final String path : List.of("status", "metrics")) {
+                try (InputStream body = URI.create(page.address() + path)
+                        .toURL()
+                        .openConnection(Proxy.NO_PROXY)
+                        .getInputStream()) {
+                    length += body.readAllBytes().length;
+                }
             }
         }
         return length;
     }
 
     private void print(final Console console, final Window[][] windows) {
-        final List<String> lines =
-                new ArrayList<>(List.of(Machine.describe(), FORMAT.formatted("", "GB/s", "change", "other threads")));
+        final List<String> lines = new ArrayList<>(List.of(
+                Machine.describe(),
+                "readings per second: " + readingCount,
+                FORMAT.formatted("", "GB/s", "change", "other threads")));
         final List<Object> rows = new ArrayList<>();
         final Window[] without = windows[0];
         for (int variant = 0; variant < windows.length; variant++) {
@@ -179,6 +196,7 @@ public final class BenchMonitoringCommand implements VenationCommand {
                     .orElseThrow();
             final Map<String, Object> row = new LinkedHashMap<>();
             row.put("variant", VARIANTS.get(variant));
+            row.put("readings_per_s", variant == 0 ? 0 : readingCount);
             row.put("gb_per_s", Results.json(speed));
             row.put("ratio", Results.json(ratio));
             row.put("other_cores", cores);

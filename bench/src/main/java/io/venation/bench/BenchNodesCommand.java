@@ -176,10 +176,12 @@ public final class BenchNodesCommand implements VenationCommand {
         for (int round = 0; round < rounds; round++) {
             toldMs[round] = medianMs();
             try (LatticePlane plane = LatticePlane.launch()) { // its driver must not run beside the nodes
-                final long roundTripNs = new PingPong(
-                                AeronWays.loopback(), AeronWays.loopback(), ROUND_TRIPS_PER_SECOND)
+                final long roundTripNs = new PingPong(AeronWays.loopback(), AeronWays.loopback())
                         .measure(
-                                plane, PingPong.Variant.RAW, TimeUnit.MILLISECONDS.toNanos(PAUSE_MS * messageCount / 2))
+                                plane,
+                                PingPong.Variant.RAW,
+                                ROUND_TRIPS_PER_SECOND,
+                                TimeUnit.MILLISECONDS.toNanos(PAUSE_MS * messageCount / 2))
                         .getValueAtPercentile(50);
                 rawMs[round] = BROADCAST_NODE_COUNT * roundTripNs / 1e6;
             }

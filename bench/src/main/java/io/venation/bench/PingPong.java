@@ -5,12 +5,12 @@ import io.venation.aeron.LatticePlane;
 import io.venation.aeron.PlaneContext;
 import io.venation.cli.CommandFailure;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.HdrHistogram.Histogram;
+import org.agrona.CloseHelper;
 
 /**
  * Measures round-trip latency. One thread sends frames at a fixed rate, and another thread returns each frame. The time
@@ -24,7 +24,6 @@ final class PingPong {
 
     private final String pingChannel;
     private final String pongChannel;
-    private final long intervalNs;
     /** Each run gets new stream ids, because Aeron keeps closed streams for a while. */
     private int streamId = 24_576;
 
@@ -34,29 +33,54 @@ final class PingPong {
         SEALED
     }
 
-    PingPong(final String pingChannel, final String pongChannel, final int framesPerSecond) {
+    PingPong(final String pingChannel, final String pongChannel) {
         this.pingChannel = pingChannel;
         this.pongChannel = pongChannel;
-        intervalNs = TimeUnit.SECONDS.toNanos(1) / framesPerSecond;
     }
 
-    /** Returns the round-trip times in nanoseconds. Before that, it runs for the same duration to warm up. */
-    Histogram measure(final LatticePlane plane, final Variant variant, final long durationNs)
+    /** Contains both ends of two open streams. */
+    record Ends(LoneFrames near, LoneFrames far) implements AutoCloseable {
+        @Override
+        public void close() {
+            CloseHelper.closeAll(near, far);
+        }
+    }
+
+    /** Opens new streams and returns their round-trip times in nanoseconds. Before that, it runs for the same duration to warm up. */
+    Histogram measure(final LatticePlane plane, final Variant variant, final int framesPerSecond, final long durationNs)
             throws InterruptedException, ExecutionException {
+        try (Ends ends = open(plane, variant);
+                ThreadPair threads = new ThreadPair()) {
+            return run(threads, ends, TimeUnit.SECONDS.toNanos(1) / framesPerSecond, durationNs, durationNs);
+        }
+    }
+
+    Ends open(final LatticePlane plane, final Variant variant) {
         final int pingStreamId = streamId++;
         final int pongStreamId = streamId++;
-        try (LoneFrames near = end(plane, variant, pingChannel, pingStreamId, pongChannel, pongStreamId);
-                LoneFrames far = end(plane, variant, pongChannel, pongStreamId, pingChannel, pingStreamId);
-                ExecutorService pool = Executors.newSingleThreadExecutor()) {
-            final long count = Math.max(2, 2 * durationNs / intervalNs);
-            final Future<?> echo = pool.submit(() -> echo(far, count));
-            try {
-                final Histogram histogram = ping(near, count, echo);
-                echo.get();
-                return histogram;
-            } finally {
-                echo.cancel(true);
-            }
+        return new Ends(
+                end(plane, variant, pingChannel, pingStreamId, pongChannel, pongStreamId),
+                end(plane, variant, pongChannel, pongStreamId, pingChannel, pingStreamId));
+    }
+
+    /** Sends one frame in each interval, and returns the round-trip times in nanoseconds. The histogram omits the first {@code uncountedNs}. */
+    static Histogram run(
+            final ThreadPair threads,
+            final Ends ends,
+            final long intervalNs,
+            final long uncountedNs,
+            final long durationNs)
+            throws InterruptedException, ExecutionException {
+        final long warmUpCount = uncountedNs / intervalNs;
+        final long count = warmUpCount + Math.max(1, durationNs / intervalNs);
+        final Future<?> echo = threads.onReceiver(Executors.callable(() -> echo(ends.far, count)));
+        try {
+            final Histogram histogram = threads.onSender(() -> ping(ends.near, intervalNs, warmUpCount, count, echo))
+                    .get();
+            echo.get();
+            return histogram;
+        } finally {
+            echo.cancel(true);
         }
     }
 
@@ -93,7 +117,12 @@ final class PingPong {
         }
     }
 
-    private Histogram ping(final LoneFrames frames, final long count, final Future<?> echo) {
+    private static Histogram ping(
+            final LoneFrames frames,
+            final long intervalNs,
+            final long warmUpCount,
+            final long count,
+            final Future<?> echo) {
         final Histogram histogram = new Histogram(LONGEST_NS, 3);
         final Histogram warmUp = new Histogram(LONGEST_NS, 3);
         final long deadlineNs = System.nanoTime() + CONNECT_NS;
@@ -105,7 +134,7 @@ final class PingPong {
             Thread.yield();
         }
         final long firstNs = System.nanoTime() + intervalNs;
-        final long measuredNs = firstNs + count / 2 * intervalNs;
+        final long measuredNs = firstNs + warmUpCount * intervalNs;
         final LongConsumer onStamp =
                 dueNs -> (dueNs < measuredNs ? warmUp : histogram).recordValue(System.nanoTime() - dueNs);
         long sent = 0;
@@ -120,7 +149,7 @@ final class PingPong {
             if (polled == 0) {
                 Thread.yield();
             }
-            if (echo.state() == Future.State.FAILED) {
+            if (echo.isDone() && echo.state() != Future.State.SUCCESS) {
                 break;
             }
         }

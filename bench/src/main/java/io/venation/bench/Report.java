@@ -41,11 +41,11 @@ final class Report {
         results.machine().forEach((name, value) -> report.add("<tr><th>%s<td>%s\n", name, value));
         report.add("</table>\n<p class=\"%s\">%s</p>\n", results.doubts().isEmpty() ? "" : "noisy", results.verdict());
         report.add(
-                "<p>Each figure is the median of %s JVMs, with its 95 %% interval. A ratio divides the values of the same"
+                "<p>Each figure is the median of up to %s JVMs, with its 95 %% interval. A ratio divides the values of the same"
                         + " round. Venation is blue, the transport or memory below it is grey, and other libraries are"
                         + " yellow.</p>\n",
-                Integer.toString(results.series().getFirst().jvmCount()));
-        for (final Topic topic : Topic.values()) {
+                Integer.toString(results.series().getFirst().rounds().length));
+        for (final Topic topic : results.topics()) {
             report.add("<h2>%s</h2>\n<p>%s</p>\n", topic.title, explanation(topic));
             if (topic == Topic.LATENCY) {
                 final String svg = PercentilePlot.svg("", results.roundTrips());
@@ -64,11 +64,15 @@ final class Report {
                         + " one core copies memory that is in no cache. A ring is faster than that if it stays in the caches.";
             case LATENCY ->
                 "Frames are due 2,000 times per second. The time starts when a frame is due, so a pause counts for each frame"
-                        + " that it delays. A sealed round trip has two seals and two verifications.";
+                        + " that it delays. A sealed round trip has two seals and two verifications."
+                        + " The chart shows all rounds, also those that the table omits.";
             case SCALING -> "Each thread seals its own frames, which stay in its cache.";
             case STAGES ->
                 "One core, with the frames in its cache. The sender fills, seals and perhaps encrypts. The receiver verifies."
                         + " In a transfer, both extend the receipt chain. A bar that ends with a point is cut off.";
+            case DISTANCE ->
+                "The time in which a cache line moves from the core of the sender to that of the receiver, and back. The host of"
+                        + " a virtual machine can change it. Throughput and round trips omit the rounds in which it was much shorter.";
         };
     }
 
@@ -84,7 +88,7 @@ final class Report {
         for (final Series series : all) {
             final Spread value = series.value();
             add("<tr><td>%s<td class=\"chart\">", series.name());
-            if (topic != Topic.LATENCY) { // has its own chart
+            if (topic != Topic.LATENCY && topic != Topic.DISTANCE) { // the latency has its own chart
                 bar(series, scale, memory);
             }
             add("<td>%s<td>%s\n", value.toString(), series.ratioText());

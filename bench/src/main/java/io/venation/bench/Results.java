@@ -34,14 +34,20 @@ record Results(
     private static final double NOISE_LIMIT = 0.1;
     private static final double LOAD_LIMIT = 0.1;
 
-    /** Joins the results of several JVMs, which have the same figures. */
+    /** A round does not count if the distance between the cores was less than this part of the usual one. */
+    static final double NEAR_FACTOR = 2.0 / 3;
+
+    /** Joins the results of several JVMs, which have the same figures. Omits the rounds in which the cores were nearer than usual. */
     static Results join(final List<Results> all) {
         final List<Series> series = new ArrayList<>();
         for (final Series first : all.getFirst().series) {
-            final double[][] rounds = all.stream()
-                    .flatMap(each -> Stream.of(
-                            find(each.series, first.topic(), first.name()).rounds()))
-                    .toArray(double[][]::new);
+            final double[][] rounds = rounds(all, first);
+            final Series distance = first.topic() == Topic.DISTANCE
+                    ? first
+                    : find(all.getFirst().series, Topic.DISTANCE, first.topic().distanceName());
+            if (distance != null) {
+                omitNearRounds(rounds, rounds(all, distance));
+            }
             final Series baseline = first.baseline() == null
                     ? null
                     : find(series, first.topic(), first.baseline().name());
@@ -53,6 +59,47 @@ record Results(
         final double load =
                 all.stream().mapToDouble(Results::foreignLoad).average().orElseThrow();
         return new Results(all.getFirst().machine, load, series, roundTrips);
+    }
+
+    /** Returns a copy of the rounds of one figure, by JVM. */
+    private static double[][] rounds(final List<Results> all, final Series figure) {
+        return all.stream()
+                .flatMap(each -> Stream.of(
+                        find(each.series, figure.topic(), figure.name()).rounds()))
+                .map(double[]::clone)
+                .toArray(double[][]::new);
+    }
+
+    /**
+     * The host of a virtual machine can move two cores, so that they share a cache for a while. A raw ring is then several times as fast.
+     * The usual distance is the upper quartile. That is the long distance, unless more than 75 % of the rounds have the short one.
+     */
+    private static void omitNearRounds(final double[][] rounds, final double[][] distances) {
+        final double[] sorted =
+                Stream.of(distances).flatMapToDouble(Arrays::stream).sorted().toArray();
+        final double limit = NEAR_FACTOR * sorted[sorted.length * 3 / 4];
+        for (int jvm = 0; jvm < rounds.length; jvm++) {
+            for (int round = 0; round < rounds[jvm].length; round++) {
+                if (distances[jvm][round] < limit) {
+                    rounds[jvm][round] = Double.NaN;
+                }
+            }
+        }
+    }
+
+    /** Returns the part of the rounds of a topic that do not count, in percent. */
+    private long omittedPercent(final Topic topic) {
+        return Math.round(of(topic).stream()
+                .flatMap(each -> Stream.of(each.rounds()))
+                .flatMapToDouble(Arrays::stream)
+                .map(value -> Double.isNaN(value) ? 100 : 0)
+                .average()
+                .orElse(0));
+    }
+
+    /** Returns the topics that have figures. Not each system can measure the distance between its cores. */
+    List<Topic> topics() {
+        return Stream.of(Topic.values()).filter(topic -> !of(topic).isEmpty()).toList();
     }
 
     List<Series> of(final Topic topic) {
@@ -69,8 +116,8 @@ record Results(
     /** Returns the reasons for doubt about the figures. */
     List<String> doubts() {
         final List<String> doubts = new ArrayList<>();
-        if (series.getFirst().jvmCount() < Spread.COUNT_MINIMUM) {
-            doubts.add("There were fewer than " + Spread.COUNT_MINIMUM + " JVMs.");
+        if (series.stream().anyMatch(each -> each.baseline() != null && each.jvmCount() < Spread.COUNT_MINIMUM)) {
+            doubts.add("Fewer than " + Spread.COUNT_MINIMUM + " JVMs have usable rounds.");
         }
         if (foreignLoad > LOAD_LIMIT) {
             doubts.add("Other work took " + Math.round(100 * foreignLoad) + " % of the processor time.");
@@ -86,9 +133,16 @@ record Results(
     }
 
     String verdict() {
-        return doubts().isEmpty()
+        final String verdict = doubts().isEmpty()
                 ? "The machine was quiet: each ratio is certain to 10 %."
                 : "The machine was too noisy to trust all figures. " + String.join(" ", doubts());
+        final long ofThroughput = omittedPercent(Topic.THROUGHPUT);
+        final long ofLatency = omittedPercent(Topic.LATENCY);
+        return ofThroughput + ofLatency == 0
+                ? verdict
+                : verdict + " The cores were nearer to each other than usual in " + ofThroughput
+                        + " % of the rounds of throughput, and in " + ofLatency
+                        + " % of those of latency. The figures omit these rounds.";
     }
 
     Map<String, Object> json() {
@@ -103,7 +157,13 @@ record Results(
                 fields.put("baseline", each.baseline().name());
                 fields.put("ratio", json(each.ratio()));
             }
-            fields.put("rounds", each.rounds());
+            fields.put(
+                    "rounds",
+                    Stream.of(each.rounds())
+                            .map(ofJvm -> Arrays.stream(ofJvm)
+                                    .mapToObj(Results::finite)
+                                    .toList())
+                            .toList());
             figures.add(fields);
         }
         final Map<String, Object> fields = new LinkedHashMap<>();
@@ -129,7 +189,7 @@ record Results(
         return fields;
     }
 
-    /** A very short round can move no frame, and JSON has no number for a division by 0. */
+    /** JSON has no number for an omitted round, or for a division by 0. A very short round can move no frame. */
     static Double finite(final double value) {
         return Double.isFinite(value) ? value : null;
     }
@@ -167,12 +227,17 @@ record Results(
         }
         final Results results =
                 new Results(machine, ((Number) json.get("foreign_load")).doubleValue(), series, roundTrips);
-        results.json(); // fails if figures or rounds are missing
+        if (series.isEmpty() || series.stream().anyMatch(each -> each.rounds().length == 0)) {
+            throw new DataFormatException("figures or rounds are missing");
+        }
+        results.json(); // fails if a figure has more rounds than its baseline
         return results;
     }
 
     private static double[] numbers(final Object list) {
         return ((List<?>) list)
-                .stream().mapToDouble(value -> ((Number) value).doubleValue()).toArray();
+                .stream()
+                        .mapToDouble(value -> value == null ? Double.NaN : ((Number) value).doubleValue())
+                        .toArray();
     }
 }

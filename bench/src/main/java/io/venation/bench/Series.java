@@ -1,6 +1,7 @@
 package io.venation.bench;
 
 import java.util.Arrays;
+import java.util.Locale;
 
 /**
  * Contains one figure of {@code venation bench all}. Each JVM counts once, with the median of its rounds. The rounds of one JVM
@@ -8,7 +9,7 @@ import java.util.Arrays;
  *
  * @param topic    to which it belongs.
  * @param name     unique in the topic.
- * @param rounds   its value by JVM and round, in the unit of the topic.
+ * @param rounds   its value by JVM and round, in the unit of the topic; NaN if the round does not count.
  * @param baseline figure that was measured in the same rounds; null if this one is only the baseline of others.
  */
 record Series(Topic topic, String name, double[][] rounds, Series baseline) {
@@ -17,7 +18,8 @@ record Series(Topic topic, String name, double[][] rounds, Series baseline) {
         THROUGHPUT("Throughput against memory bandwidth", "GB/s"),
         LATENCY("Round trip of one frame", "µs"),
         SCALING("Sealing by threads", "GB/s"),
-        STAGES("Cost of each stage of a frame", "µs per frame");
+        STAGES("Cost of each stage of a frame", "µs per frame"),
+        DISTANCE("Distance between the two cores", "ns");
 
         final String title;
         final String unit;
@@ -25,6 +27,11 @@ record Series(Topic topic, String name, double[][] rounds, Series baseline) {
         Topic(final String title, final String unit) {
             this.title = title;
             this.unit = unit;
+        }
+
+        /** Returns the name of the figure of {@link #DISTANCE} that belongs to the rounds of this topic. */
+        String distanceName() {
+            return "during " + name().toLowerCase(Locale.ROOT);
         }
     }
 
@@ -53,8 +60,11 @@ record Series(Topic topic, String name, double[][] rounds, Series baseline) {
                 .toArray());
     }
 
+    /** Returns the number of JVMs with a round that counts. */
     int jvmCount() {
-        return rounds.length;
+        return (int) Arrays.stream(rounds)
+                .filter(ofJvm -> !Arrays.stream(ofJvm).allMatch(Double::isNaN))
+                .count();
     }
 
     String ratioText() {

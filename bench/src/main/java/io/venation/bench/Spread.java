@@ -18,10 +18,16 @@ record Spread(double median, double low, double high) {
     private static final double NORMAL_95 = 1.96;
     private static final MathContext DIGITS = new MathContext(3);
 
+    /** Ignores the values that are NaN. */
     static Spread of(final double... values) {
-        final double[] sorted = values.clone();
-        Arrays.sort(sorted);
+        final double[] sorted = Arrays.stream(values)
+                .filter(value -> !Double.isNaN(value))
+                .sorted()
+                .toArray();
         final int count = sorted.length;
+        if (count == 0) {
+            return new Spread(Double.NaN, Double.NaN, Double.NaN);
+        }
         final int rank = Math.max(1, (int) ((count + 1 - NORMAL_95 * Math.sqrt(count)) / 2));
         return new Spread((sorted[(count - 1) / 2] + sorted[count / 2]) / 2, sorted[rank - 1], sorted[count - rank]);
     }

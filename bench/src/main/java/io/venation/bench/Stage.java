@@ -17,6 +17,8 @@ import java.util.Locale;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.agrona.BitUtil;
+import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -43,7 +45,8 @@ record Stage(String name, String baseline, int frameCount, Runnable call) {
         final ReceiptChain chain = new ReceiptChain(kernels);
         final FrameVerifier verifier = new FrameVerifier(kernels, Suite.DEFAULT);
         final FrameSource source = new FrameSource();
-        final UnsafeBuffer target = new UnsafeBuffer(ByteBuffer.allocateDirect(LatticeFrame.LENGTH));
+        final UnsafeBuffer target =
+                new UnsafeBuffer(BufferUtil.allocateDirectAligned(LatticeFrame.LENGTH, BitUtil.CACHE_LINE_LENGTH));
         return List.of(
                 kernel(SEAL, null, kernels, Workload.SEAL),
                 kernel(DIGEST, SEAL, kernels, Workload.BLAKE3),

@@ -5,6 +5,7 @@ import io.venation.bench.Series.Topic;
 import io.venation.cli.Interruption;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -13,18 +14,27 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
+import org.agrona.CloseHelper;
 
-/** Measures the figures of {@code venation bench all}. In each topic, all figures take turns in each round. One thread. */
+/**
+ * Measures the figures of {@code venation bench all}. In each topic, all figures take turns in each round. The transports stay open, so a
+ * round is short, and the speed of the machine changes little during it. One thread.
+ */
 final class Survey {
     static final String MEMORY = "memory copy";
 
-    private static final int FRAMES_PER_SECOND = 2_000;
-    /** The warm-up of each round touches all pages of such short terms. */
+    /** Time between two frames of a measurement of latency. */
+    private static final long INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(500);
+    /** The warm-up sends frames more often, because the JVM optimises a method only after thousands of calls. */
+    private static final long WARM_UP_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(50);
+    /** The warm-up touches all pages of such short terms. */
     private static final String TERM = "term-length=512k";
 
     private static final String[] PERCENTILES = {"50", "90", "99"};
     /** The warm-up of each measurement takes as long as so many rounds. */
     private static final int WARM_UP_ROUNDS = 10;
+    /** With two threads, the warm-up is this round and the next. The next has the usual length, so the JVM can compile for that. */
+    private static final int FIRST_ROUND = -2;
     /** The stages take turns so often in each round. */
     private static final int SLICES = 10;
 
@@ -32,6 +42,12 @@ final class Survey {
     private final long durationNs;
     private final List<Series> series = new ArrayList<>();
     private final Map<String, Histogram> roundTrips = new LinkedHashMap<>();
+
+    /** Measures one figure with two threads. A negative round is part of the warm-up. */
+    private interface Turn<T> {
+        void measure(ThreadPair threads, String name, T transport, int round)
+                throws InterruptedException, ExecutionException;
+    }
 
     Survey(final int rounds, final int millis) {
         this.rounds = rounds;
@@ -52,27 +68,59 @@ final class Survey {
         series.add(new Series(topic, name, new double[][] {values}, Results.find(series, topic, baseline)));
     }
 
+    /** Opens the transports, and measures each one in each round. Adds the shortest distance between the cores during each round. */
+    private <T extends AutoCloseable> void takeTurns(
+            final Topic topic, final Map<String, Supplier<T>> transports, final Turn<T> turn)
+            throws IOException, InterruptedException, ExecutionException {
+        final Map<String, T> open = new LinkedHashMap<>();
+        final double[] distancesNs = new double[rounds];
+        try (ThreadPair threads = new ThreadPair()) {
+            threads.pin();
+            transports.forEach((name, transport) -> open.put(name, transport.get()));
+            for (int round = FIRST_ROUND; round < rounds; round++) {
+                double distanceNs = threads.distanceNs();
+                for (final Map.Entry<String, T> transport : open.entrySet()) {
+                    Interruption.require();
+                    turn.measure(threads, transport.getKey(), transport.getValue(), round);
+                    distanceNs = Math.min(distanceNs, threads.distanceNs());
+                }
+                distancesNs[Math.max(0, round)] = distanceNs;
+            }
+        } finally {
+            CloseHelper.closeAll(open.values());
+        }
+        if (!Double.isNaN(distancesNs[0])) {
+            add(Topic.DISTANCE, topic.distanceName(), distancesNs, null);
+        }
+    }
+
     private void throughput() throws IOException, InterruptedException, ExecutionException {
-        final CopyWay copy = new CopyWay();
-        final Throughput all = new Throughput().add(MEMORY, () -> copy);
-        final Map<String, String> baselines = new LinkedHashMap<>();
+        final Map<String, Supplier<FrameWay>> ways = new LinkedHashMap<>(Map.of(MEMORY, CopyWay::new));
+        final Map<String, String> baselines = new HashMap<>();
+        final Map<String, double[]> gbPerS = new LinkedHashMap<>();
         try (LatticePlane plane = LatticePlane.launch()) {
             final AeronWays aeron = new AeronWays(plane);
-            addWays(all, baselines, "ring ", BenchRingCommand.ways());
-            addWays(all, baselines, "ipc ", new BenchIpcCommand().ways(aeron));
-            addWays(all, baselines, "udp ", new BenchUdpCommand().ways(aeron));
-            for (final Throughput.Figure figure : all.measureOpen(rounds, durationNs)) {
-                add(Topic.THROUGHPUT, figure.variant(), figure.gbPerS(), baselines.get(figure.variant()));
-            }
+            addWays(ways, baselines, "ring ", BenchRingCommand.ways());
+            addWays(ways, baselines, "ipc ", new BenchIpcCommand().ways(aeron));
+            addWays(ways, baselines, "udp ", new BenchUdpCommand().ways(aeron));
+            takeTurns(Topic.THROUGHPUT, ways, (threads, name, way, round) -> {
+                final long uncountedNs = round == FIRST_ROUND ? WARM_UP_ROUNDS * durationNs : Throughput.RESUME_NS;
+                gbPerS.computeIfAbsent(name, _ -> new double[rounds])[Math.max(0, round)] =
+                        Throughput.run(threads, way, uncountedNs, durationNs).gbPerS();
+            });
         }
+        gbPerS.forEach((name, values) -> add(Topic.THROUGHPUT, name, values, baselines.get(name)));
     }
 
     /** Compares raw frames with the memory, encrypted ones with open ones, and all others with raw ones. */
     private static void addWays(
-            final Throughput all, final Map<String, String> baselines, final String prefix, final Throughput ways) {
+            final Map<String, Supplier<FrameWay>> all,
+            final Map<String, String> baselines,
+            final String prefix,
+            final Throughput ways) {
         for (final Map.Entry<String, Supplier<FrameWay>> way : ways.ways().entrySet()) {
             final String name = prefix + way.getKey();
-            all.add(name, way.getValue());
+            all.put(name, way.getValue());
             baselines.put(
                     name,
                     way.getKey().equals(ThroughputCommand.RAW)
@@ -86,34 +134,13 @@ final class Survey {
     private void latency() throws IOException, InterruptedException, ExecutionException {
         final Map<String, double[]> micros = new LinkedHashMap<>();
         try (LatticePlane plane = LatticePlane.launch()) {
-            latency(
-                    micros,
-                    plane,
-                    "ipc",
-                    new PingPong(AeronWays.IPC + "?" + TERM, AeronWays.IPC + "?" + TERM, FRAMES_PER_SECOND));
-            latency(
-                    micros,
-                    plane,
-                    "udp",
-                    new PingPong(
-                            AeronWays.loopback() + "|" + TERM, AeronWays.loopback() + "|" + TERM, FRAMES_PER_SECOND));
-        }
-        micros.forEach((name, values) ->
-                add(Topic.LATENCY, name, values, name.contains(" sealed ") ? name.replace(" sealed ", " raw ") : null));
-    }
-
-    private void latency(
-            final Map<String, double[]> micros,
-            final LatticePlane plane,
-            final String transport,
-            final PingPong pingPong)
-            throws InterruptedException, ExecutionException {
-        for (int round = -1; round < rounds; round++) {
-            for (final PingPong.Variant variant : PingPong.Variant.values()) {
-                Interruption.require();
-                final String name = transport + " " + variant.name().toLowerCase(Locale.ROOT);
-                final Histogram histogram =
-                        pingPong.measure(plane, variant, round < 0 ? WARM_UP_ROUNDS * durationNs : durationNs);
+            final Map<String, Supplier<PingPong.Ends>> all = new LinkedHashMap<>();
+            addEnds(all, plane, "ipc ", () -> AeronWays.IPC + "?" + TERM);
+            addEnds(all, plane, "udp ", () -> AeronWays.loopback() + "|" + TERM);
+            takeTurns(Topic.LATENCY, all, (threads, name, ends, round) -> {
+                final Histogram histogram = round == FIRST_ROUND
+                        ? PingPong.run(threads, ends, WARM_UP_INTERVAL_NS, 0, WARM_UP_ROUNDS * durationNs)
+                        : PingPong.run(threads, ends, INTERVAL_NS, durationNs / 8, 2 * durationNs);
                 if (round >= 0) {
                     roundTrips.computeIfAbsent(name, _ -> new Histogram(3)).add(histogram);
                     for (final String percentile : PERCENTILES) {
@@ -121,7 +148,20 @@ final class Survey {
                                 histogram.getValueAtPercentile(Double.parseDouble(percentile)) / 1e3;
                     }
                 }
-            }
+            });
+        }
+        micros.forEach((name, values) ->
+                add(Topic.LATENCY, name, values, name.contains(" sealed ") ? name.replace(" sealed ", " raw ") : null));
+    }
+
+    private static void addEnds(
+            final Map<String, Supplier<PingPong.Ends>> all,
+            final LatticePlane plane,
+            final String prefix,
+            final Supplier<String> channels) {
+        final PingPong pingPong = new PingPong(channels.get(), channels.get());
+        for (final PingPong.Variant variant : PingPong.Variant.values()) {
+            all.put(prefix + variant.name().toLowerCase(Locale.ROOT), () -> pingPong.open(plane, variant));
         }
     }
 

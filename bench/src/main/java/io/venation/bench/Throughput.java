@@ -10,13 +10,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import org.agrona.CloseHelper;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -27,10 +24,9 @@ import org.agrona.concurrent.IdleStrategy;
 final class Throughput {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final long START_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    /** Enough to take the frames that an open transport has kept from its last round. */
-    private static final long RESUME_NS = TimeUnit.MILLISECONDS.toNanos(40);
 
-    private static final int WARM_UP_WINDOWS = 10;
+    /** Enough to take the frames that an open transport has kept from its last measurement. */
+    static final long RESUME_NS = TimeUnit.MILLISECONDS.toNanos(40);
 
     private final Map<String, Supplier<FrameWay>> ways = new LinkedHashMap<>();
 
@@ -62,44 +58,20 @@ final class Throughput {
     /** Measures each transport once per round, after one round to warm up. Each round opens it anew. */
     List<Figure> measure(final int rounds, final long durationNs) throws InterruptedException, ExecutionException {
         final Map<String, List<Window>> windows = new LinkedHashMap<>();
-        try (Threads threads = new Threads()) {
+        try (ThreadPair threads = new ThreadPair()) {
             for (int round = -1; round < rounds; round++) {
                 for (final Map.Entry<String, Supplier<FrameWay>> way : ways.entrySet()) {
                     try (FrameWay frames = way.getValue().get()) {
-                        record(windows, way.getKey(), round, threads.run(frames, START_NS, durationNs));
+                        final Window window = run(threads, frames, START_NS, durationNs);
+                        if (round >= 0) {
+                            windows.computeIfAbsent(way.getKey(), _ -> new ArrayList<>())
+                                    .add(window);
+                        }
                     }
                 }
             }
         }
         return figures(windows);
-    }
-
-    /**
-     * Does the same, but keeps all transports open. A round is then much shorter, so the speed of the machine changes less
-     * during it.
-     */
-    List<Figure> measureOpen(final int rounds, final long durationNs) throws InterruptedException, ExecutionException {
-        final Map<String, List<Window>> windows = new LinkedHashMap<>();
-        final Map<String, FrameWay> open = new LinkedHashMap<>();
-        try (Threads threads = new Threads()) {
-            ways.forEach((variant, way) -> open.put(variant, way.get()));
-            for (int round = -1; round < rounds; round++) {
-                for (final Map.Entry<String, FrameWay> way : open.entrySet()) {
-                    final long startNs = round < 0 ? WARM_UP_WINDOWS * durationNs : RESUME_NS;
-                    record(windows, way.getKey(), round, threads.run(way.getValue(), startNs, durationNs));
-                }
-            }
-        } finally {
-            CloseHelper.closeAll(open.values());
-        }
-        return figures(windows);
-    }
-
-    private static void record(
-            final Map<String, List<Window>> windows, final String variant, final int round, final Window window) {
-        if (round >= 0) {
-            windows.computeIfAbsent(variant, _ -> new ArrayList<>()).add(window);
-        }
     }
 
     private static List<Figure> figures(final Map<String, List<Window>> windows) {
@@ -122,35 +94,24 @@ final class Throughput {
         }
     }
 
-    /** Owns the sending and the receiving thread. Closing it waits for both, because they share the transports. */
-    static final class Threads implements AutoCloseable {
-        private final ExecutorService sender = Executors.newSingleThreadExecutor();
-        private final ExecutorService receiver = Executors.newSingleThreadExecutor();
-
-        Window run(final FrameWay frames, final long uncountedNs, final long durationNs)
-                throws InterruptedException, ExecutionException {
-            Interruption.require();
-            final long startNs = System.nanoTime() + uncountedNs;
-            final Future<Window> sending = sender.submit(() -> window(frames::send, startNs, durationNs));
-            final Window received;
-            try {
-                received = receiver.submit(() -> window(frames::receive, startNs, durationNs))
-                        .get();
-            } finally {
-                sending.get(); // also after a failure, because the caller closes the transport
-            }
-            return new Window(
-                    received.frames,
-                    received.elapsedNs,
-                    sending.get().allocatedBytes + received.allocatedBytes,
-                    sending.get().cpuNs + received.cpuNs);
+    /** Sends and receives for some time. The result omits the first {@code uncountedNs}. */
+    static Window run(final ThreadPair threads, final FrameWay frames, final long uncountedNs, final long durationNs)
+            throws InterruptedException, ExecutionException {
+        Interruption.require();
+        final long startNs = System.nanoTime() + uncountedNs;
+        final Future<Window> sending = threads.onSender(() -> window(frames::send, startNs, durationNs));
+        final Window received;
+        try {
+            received = threads.onReceiver(() -> window(frames::receive, startNs, durationNs))
+                    .get();
+        } finally {
+            sending.get(); // also after a failure, because the caller closes the transport
         }
-
-        @Override
-        public void close() {
-            sender.close();
-            receiver.close();
-        }
+        return new Window(
+                received.frames,
+                received.elapsedNs,
+                sending.get().allocatedBytes + received.allocatedBytes,
+                sending.get().cpuNs + received.cpuNs);
     }
 
     /** Starts to send or receive at once, but counts only from the start time on. */

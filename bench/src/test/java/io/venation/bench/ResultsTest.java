@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,11 +77,60 @@ final class ResultsTest {
         assertFalse(ofRatios(run(2, 0.5, 0.1, 0), run(21, 0.1, 0.1, 0)).exceedsNoise());
     }
 
+    /** Returns a JVM in whose first rounds the cores are near, so that raw frames are five times as fast. */
+    private static Results withNearRounds(final int nearCount) {
+        final List<Series> series = new ArrayList<>();
+        for (final Topic topic : List.of(Topic.THROUGHPUT, Topic.SCALING)) {
+            series.add(new Series(topic, "raw", rounds(nearCount, 20, 4), null));
+            series.add(new Series(topic, "sealed", rounds(nearCount, 1, 1), series.getLast()));
+        }
+        series.add(new Series(Topic.DISTANCE, Topic.THROUGHPUT.distanceName(), rounds(nearCount, 120, 480), null));
+        return new Results(Map.of(), 0, series, Map.of());
+    }
+
+    private static double[][] rounds(final int nearCount, final double near, final double far) {
+        return new double[][] {
+            IntStream.range(0, 10)
+                    .mapToDouble(round -> round < nearCount ? near : far)
+                    .toArray()
+        };
+    }
+
+    private static Results join(final int... nearCounts) {
+        final Results joined = Results.join(
+                IntStream.of(nearCounts).mapToObj(ResultsTest::withNearRounds).toList());
+        return Results.parse("test", Json.of(joined.json()));
+    }
+
+    @Test
+    void shouldOmitTheRoundsInWhichTheCoresWereNear() {
+        final Results mixed = join(10, 9, 8, 7, 6, 2, 0);
+        assertEquals(
+                new Spread(0.25, 0.25, 0.25),
+                mixed.of(Topic.THROUGHPUT).getLast().ratio());
+        assertEquals(0.05, mixed.of(Topic.SCALING).getLast().ratio().median(), "this topic has no distance");
+        assertEquals(6, mixed.of(Topic.THROUGHPUT).getLast().jvmCount());
+        assertTrue(mixed.verdict().contains("in 60 % of the rounds of throughput"), mixed.verdict());
+        assertTrue(join(10, 10, 0, 0, 0, 0, 0).doubts().contains("Fewer than 6 JVMs have usable rounds."));
+    }
+
+    @Test
+    void shouldKeepNearRoundsIfTheyAreUsual() {
+        final Results near = join(10, 10, 10, 10, 9, 8);
+        assertEquals(0.05, near.of(Topic.THROUGHPUT).getLast().ratio().median());
+        assertFalse(near.verdict().contains("omit"), near.verdict());
+        assertTrue(BenchCompareCommand.differences(near, join(5, 5)).getLast().isOtherDistance());
+        assertFalse(BenchCompareCommand.differences(join(0, 1), join(5, 5))
+                .getLast()
+                .isOtherDistance());
+    }
+
     @Test
     void shouldNameEachReasonForDoubt() {
         assertEquals(List.of(), run(21, 0.5, 0.05, 0.05).doubts());
         assertEquals(
-                List.of("There were fewer than 6 JVMs."), run(5, 0.5, 0.05, 0).doubts());
+                List.of("Fewer than 6 JVMs have usable rounds."),
+                run(5, 0.5, 0.05, 0).doubts());
         assertEquals(
                 List.of("Other work took 30 % of the processor time."),
                 run(21, 0.5, 0.05, 0.3).doubts());
