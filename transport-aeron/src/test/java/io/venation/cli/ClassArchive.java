@@ -4,52 +4,87 @@ import io.venation.nativehash.NativeLibrary;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
 import org.agrona.IoUtil;
 
 /**
  * Creates a cache of classes for the processes of the tests, as the launcher does for the commands. A node then needs half the processor
- * time to start. Each JVM with tests creates its own cache in {@code target} before it starts the first process, and deletes it at its end.
+ * time to start. All JVMs with tests share one cache in {@code target}. The first one that starts a process creates it, unless it is up to date.
  */
 final class ClassArchive {
     private static final Path ROOT = Path.of(System.getProperty("venation.root"));
     private static final Path FLAGS = ROOT.resolve(".config/jvm.options");
     private static final Pattern CONVERTED = Pattern.compile("/(picocli-\\d|bcprov-)[^/]*\\.jar$");
 
+    private static final Path DIRECTORY = Path.of("target", "class-archive").toAbsolutePath();
+    private static final List<String> CLASS_PATH =
+            List.of(System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))
+                    .split(File.pathSeparator));
+
     /** Flags, class path and cache of the processes that this JVM starts. */
-    static final List<String> OPTIONS = create();
+    static final List<String> OPTIONS = open();
 
     private static final String VECTOR_MODULE = "--add-modules=jdk.incubator.vector";
 
     private ClassArchive() {}
 
-    private static List<String> create() {
-        final Path directory = Path.of(
-                        "target", "class-archive-" + ProcessHandle.current().pid())
-                .toAbsolutePath();
-        final Path cache = directory.resolve("classes.aot");
-        final Path content = directory.resolve("content");
-        IoUtil.delete(directory.toFile(), true); // of a killed process
-        IoUtil.ensureDirectoryExists(content.toFile(), "content");
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> IoUtil.delete(directory.toFile(), true)));
-        final List<String> options = new ArrayList<>();
-        try {
-            Files.writeString(content.resolve("file"), "content");
-            final String flags = Files.readString(FLAGS);
-            // With an incubator module, the JVM uses only a part of the cache.
-            options.add("@"
-                    + Files.writeString(
-                            directory.resolve("jvm.options"),
-                            NativeLibrary.isAvailable() ? flags.replace(VECTOR_MODULE, "") : flags));
+    /** The file {@code options} marks a complete cache. Its first line is the {@link #version}. */
+    private static List<String> open() {
+        final Path file = DIRECTORY.resolve("options");
+        try (FileChannel lock = FileChannel.open(
+                DIRECTORY.resolveSibling("class-archive.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock();
+            final String version = version();
+            if (Files.notExists(file) || !Files.readAllLines(file).getFirst().equals(version)) {
+                IoUtil.delete(DIRECTORY.toFile(), true);
+                final String text = version + "\n" + String.join("\n", create(DIRECTORY));
+                Files.move(Files.writeString(DIRECTORY.resolve("options.new"), text), file);
+            }
+            return Files.readAllLines(file).stream().skip(1).toList();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns a text that changes with the JDK, the flags, and each file of the class path. */
+    private static String version() throws IOException {
+        final List<String> files = new ArrayList<>();
+        for (final String entry :
+                Stream.concat(CLASS_PATH.stream(), Stream.of(FLAGS.toString())).toList()) {
+            if (new File(entry).exists()) {
+                try (Stream<Path> all = Files.walk(Path.of(entry))) {
+                    all.sorted()
+                            .forEach(
+                                    each -> files.add(each + " " + each.toFile().lastModified()));
+                }
+            }
+        }
+        return System.getProperty("java.home") + " " + Runtime.version() + " "
+                + UUID.nameUUIDFromBytes(files.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static List<String> create(final Path directory) throws IOException {
+        final Path cache = directory.resolve("classes.aot");
+        final Path content = Files.createDirectories(directory.resolve("content"));
+        Files.writeString(content.resolve("file"), "content");
+        final String flags = Files.readString(FLAGS);
+        final List<String> options = new ArrayList<>();
+        // With an incubator module, the JVM uses only a part of the cache.
+        options.add("@"
+                + Files.writeString(
+                        directory.resolve("jvm.options"),
+                        NativeLibrary.isAvailable() ? flags.replace(VECTOR_MODULE, "") : flags));
         options.addAll(List.of("-cp", String.join(File.pathSeparator, jars(directory))));
         run(Forked.java(
                 options,
@@ -90,11 +125,8 @@ final class ClassArchive {
      * classes from the original jars.
      */
     private static List<String> converted(final Path lib) {
-        final List<String> entries =
-                List.of(System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))
-                        .split(File.pathSeparator));
         final List<String> originals =
-                entries.stream().filter(CONVERTED.asPredicate()).toList();
+                CLASS_PATH.stream().filter(CONVERTED.asPredicate()).toList();
         run(Forked.java(
                 List.of("-XX:TieredStopAtLevel=1", "-cp", String.join(File.pathSeparator, originals)),
                 ROOT.resolve("transport-aeron/src/build/java/BuildProduct.java").toString(),
@@ -102,7 +134,7 @@ final class ClassArchive {
                 "no jar of this module",
                 FLAGS.toString(),
                 Instant.EPOCH.toString()));
-        return entries.stream()
+        return CLASS_PATH.stream()
                 .map(entry -> originals.contains(entry)
                         ? lib.resolve(Path.of(entry).getFileName()).toString()
                         : entry)
