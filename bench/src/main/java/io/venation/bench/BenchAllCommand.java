@@ -53,7 +53,7 @@ public final class BenchAllCommand implements VenationCommand {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--quick", description = "Take about nine minutes instead of an hour or more.")
+    @Option(names = "--quick", description = "Take about eight minutes instead of an hour or more.")
     private boolean quick;
 
     @Option(
