@@ -52,7 +52,7 @@
     <!-- Ten times the default thresholds: the optimizing compiler then takes only the hottest methods. With the default, it
          took 30 % of the processor time of the tests that were profiled. The modules native and hashing replace these
          options with -Xcheck:jni. Our C code calls no JNI function, so in other modules that flag would only slow the JDK down.
-         A young generation of fixed size does not touch new pages, which is slow in a virtual machine. -->
+         A young generation of fixed size avoids page faults, which are slow in a virtual machine. -->
     <test.options>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
       -XX:Tier4BackEdgeThreshold=400000 -Xmn128m</test.options>
     <junit.version>6.1.3</junit.version>

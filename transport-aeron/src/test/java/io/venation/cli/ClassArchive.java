@@ -25,6 +25,8 @@ import org.agrona.IoUtil;
 final class ClassArchive {
     private static final Path ROOT = Path.of(System.getProperty("venation.root"));
     private static final Path FLAGS = ROOT.resolve(".config/jvm.options");
+    private static final String CONVERTER =
+            ROOT.resolve("transport-aeron/src/build/java/BuildProduct.java").toString();
     private static final Pattern CONVERTED = Pattern.compile("/(picocli-\\d|bcprov-)[^/]*\\.jar$");
 
     private static final Path DIRECTORY = Path.of("target", "class-archive").toAbsolutePath();
@@ -57,11 +59,11 @@ final class ClassArchive {
         }
     }
 
-    /** Returns a text that changes with the JDK, the flags, and each file of the class path. */
+    /** Returns a text that changes with everything that {@link #create} depends on. */
     private static String version() throws IOException {
         final List<String> files = new ArrayList<>();
-        for (final String entry :
-                Stream.concat(CLASS_PATH.stream(), Stream.of(FLAGS.toString())).toList()) {
+        for (final String entry : Stream.concat(CLASS_PATH.stream(), Stream.of(FLAGS.toString(), CONVERTER))
+                .toList()) {
             if (new File(entry).exists()) {
                 try (Stream<Path> all = Files.walk(Path.of(entry))) {
                     all.sorted()
@@ -70,7 +72,7 @@ final class ClassArchive {
                 }
             }
         }
-        return System.getProperty("java.home") + " " + Runtime.version() + " "
+        return System.getProperty("java.home") + " " + Runtime.version() + " " + NativeLibrary.isAvailable() + " "
                 + UUID.nameUUIDFromBytes(files.toString().getBytes(StandardCharsets.UTF_8));
     }
 
@@ -129,7 +131,7 @@ final class ClassArchive {
                 CLASS_PATH.stream().filter(CONVERTED.asPredicate()).toList();
         run(Forked.java(
                 List.of("-XX:TieredStopAtLevel=1", "-cp", String.join(File.pathSeparator, originals)),
-                ROOT.resolve("transport-aeron/src/build/java/BuildProduct.java").toString(),
+                CONVERTER,
                 lib.toString(),
                 "no jar of this module",
                 FLAGS.toString(),
