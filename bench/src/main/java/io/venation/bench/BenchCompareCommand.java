@@ -90,8 +90,8 @@ public final class BenchCompareCommand implements VenationCommand {
         });
         final List<Difference> differences = differences(before, after);
         if (differences.stream().anyMatch(difference -> !difference.isReliable())) {
-            console.error("the noise is unknown, because fewer than " + Spread.COUNT_MINIMUM
-                    + " JVMs of a run have usable rounds");
+            console.error("the noise of some figures is unknown, because fewer than " + Spread.COUNT_MINIMUM
+                    + " JVMs of a run have usable rounds. Measure again with a larger --jvms");
         }
         if (differences.stream().anyMatch(Difference::isOtherDistance)) {
             console.error("the distance between the cores differs, which changes the ratios of throughput and latency");
@@ -108,10 +108,10 @@ public final class BenchCompareCommand implements VenationCommand {
                     difference.before(),
                     difference.after(),
                     String.format(Locale.ROOT, "%+.1f %%", 100 * difference.change()),
-                    difference.exceedsNoise() ? "exceeds the noise" : ""));
+                    difference.exceedsNoise() ? "exceeds the noise" : difference.isReliable() ? "" : "noise unknown"));
         }
-        console.line(differences.stream().filter(Difference::exceedsNoise).count() + " of " + differences.size()
-                + " differences exceed the noise.");
+        console.line(differences.stream().filter(Difference::exceedsNoise).count() + " of "
+                + differences.stream().filter(Difference::isReliable).count() + " differences exceed the noise.");
         return 0;
     }
 

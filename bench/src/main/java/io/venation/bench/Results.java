@@ -127,7 +127,7 @@ record Results(
                 .map(Series::name)
                 .toList();
         if (!noisy.isEmpty()) {
-            doubts.add("These ratios are uncertain by more than 10 %: " + String.join(", ", noisy) + ".");
+            doubts.add("These ratios are uncertain by more than 10 %: " + String.join("; ", noisy) + ".");
         }
         return doubts;
     }

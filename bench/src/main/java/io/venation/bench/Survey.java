@@ -33,7 +33,7 @@ final class Survey {
     private static final String[] PERCENTILES = {"50", "90", "99"};
     /** The warm-up of each measurement takes as long as so many rounds. */
     private static final int WARM_UP_ROUNDS = 10;
-    /** With two threads, the warm-up is this round and the next. The next has the usual length, so the JVM can compile for that. */
+    /** With two threads, rounds −2 and −1 are the warm-up. Round −1 has the usual length and rate. */
     private static final int FIRST_ROUND = -2;
     /** The stages take turns so often in each round. */
     private static final int SLICES = 10;

@@ -58,7 +58,7 @@ final class ThreadPair implements AutoCloseable {
         }
     }
 
-    /** Returns another processor. If possible, it is in the same socket, and no hardware thread of the same core. */
+    /** Returns another processor, preferably on another core of the same socket. */
     private static int onOtherCore(final BitSet allowed, final int first) throws IOException {
         for (final int other : allowed.stream().toArray()) {
             if (share(first, other, "physical_package_id") && !share(first, other, "thread_siblings_list")) {
