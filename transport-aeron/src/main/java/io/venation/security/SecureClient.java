@@ -184,7 +184,7 @@ public final class SecureClient implements AutoCloseable {
         EarlySocket early = first == null ? null : first.ifRecent(clock.nanoTime());
         String reason = null;
         boolean isTemporary = false;
-        while (!isClosed && reason == null) {
+        for (boolean isFirst = true; !isClosed && reason == null; isFirst = false) {
             try (Socket attempt = early == null ? new Socket() : early.socket()) {
                 socket = attempt;
                 if (!isClosed) { // otherwise close() has not seen this socket
@@ -198,7 +198,7 @@ public final class SecureClient implements AutoCloseable {
             } catch (final RefusalException e) {
                 reason = e.getMessage();
             } catch (final IOException e) {
-                reason = onLoss(e);
+                reason = onLoss(e, isFirst && socket != null && socket.isConnected());
                 isTemporary = removal == null;
             }
             early = null;
@@ -284,8 +284,11 @@ public final class SecureClient implements AutoCloseable {
     /**
      * Waits for the next attempt, for a random time. The listener closes handshakes if too many are open, so clients that
      * have started together must not return together. Returns the reason if there is no other attempt.
+     *
+     * @param isFirstHandshake whether the first attempt has reached the listener. Another one then follows, even if the time is over. On a
+     *                         busy machine, the two JVMs can need all of it to load the classes of TLS.
      */
-    private String onLoss(final IOException failure) {
+    private String onLoss(final IOException failure, final boolean isFirstHandshake) {
         final long nowNs = clock.nanoTime();
         if (isConnected) {
             isConnected = false;
@@ -297,7 +300,7 @@ public final class SecureClient implements AutoCloseable {
         if (removal != null) {
             return removal;
         }
-        if (nowNs - lostNs >= (connection == null ? CONNECT_NS : SecureListener.ABSENCE_NS)) {
+        if (!isFirstHandshake && nowNs - lostNs >= (connection == null ? CONNECT_NS : SecureListener.ABSENCE_NS)) {
             if (failure instanceof RefusedException) {
                 return name + " " + failure.getMessage();
             }

@@ -1,6 +1,7 @@
 package io.venation.security;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -419,6 +420,19 @@ class SecureConnectionTest {
     }
 
     /** Each byte ends the wait of the socket. */
+    @Test
+    void shouldTryAgainIfTheFirstHandshakeTakesTooLong() throws Exception {
+        try (ServerSocket server = new ServerSocket(0)) {
+            server.setSoTimeout(30_000);
+            open.add(SecureClient.open(
+                    HOST, server.getLocalPort(), null, keysA, new RecordedConnection(), this::nanoTime));
+            try (Socket _ = server.accept()) {
+                skip(TimeUnit.SECONDS, 5);
+            }
+            open.add(assertDoesNotThrow(server::accept, "no second attempt"));
+        }
+    }
+
     @Test
     void shouldGiveUpAStrangerThatAnswersSlowly() throws Exception {
         try (ServerSocket server = new ServerSocket(0)) {
