@@ -8,6 +8,7 @@ import io.venation.codec.security.MessageHeaderDecoder;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -24,7 +25,7 @@ final class ConnectionInput {
     static final int REASON_LIMIT = 1_024;
 
     /** Messages after which the reader lets other virtual threads run. It would never wait if a peer sends fast enough. */
-    private static final int TURN_LENGTH = 64;
+    private static final int TURN_LENGTH = 256;
 
     /** A node has refused the connection. The message continues a sentence that starts with the name of this node. */
     static final class RefusedException extends IOException {
@@ -91,7 +92,7 @@ final class ConnectionInput {
     String readEnd(final ConnectionHandler handler) throws IOException {
         for (long count = 1; ; count++) {
             if (count % TURN_LENGTH == 0) {
-                Thread.yield();
+                LockSupport.parkNanos(1); // after Thread.yield(), the scheduler can choose this thread forever
             }
             final int end = read(NODE_MESSAGE_LIMIT);
             if (header.schemaId() != MessageHeaderDecoder.SCHEMA_ID) {

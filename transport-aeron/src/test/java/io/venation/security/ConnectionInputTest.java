@@ -14,11 +14,12 @@ import java.io.InputStream;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Random;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -62,30 +63,30 @@ class ConnectionInputTest {
         assertEquals("", input(end("")).readEnd(new RecordedConnection()));
     }
 
-    /** The peers send faster than the readers can read, so no reader ever waits. */
-    @Test
+    /** The peers send faster than the readers can read, so no reader ever waits. Each reader starts while the earlier ones run. */
+    @RepeatedTest(value = 10, failureThreshold = 1)
     @Timeout(60)
     void shouldLetOtherVirtualThreadsRun() throws InterruptedException {
         final byte[] ignored = keyNumbers(1, 2);
-        final CountDownLatch started = new CountDownLatch(Runtime.getRuntime().availableProcessors() + 1);
+        final Semaphore started = new Semaphore(0);
         final AtomicBoolean isOver = new AtomicBoolean();
         try (ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (long i = started.getCount(); i > 0; i--) {
-                final InputStream endless = new InputStream() {
-                    private long position;
-
-                    @Override
-                    public int read() {
-                        return isOver.get() ? -1 : ignored[(int) (position++ % ignored.length)] & 0xFF;
-                    }
-                };
-                readers.submit(() -> {
-                    started.countDown();
-                    return new ConnectionInput(endless, () -> 0).readEnd(new RecordedConnection());
-                });
-            }
             try {
-                started.await();
+                for (int i = 0; i < 3 * Runtime.getRuntime().availableProcessors(); i++) {
+                    final InputStream endless = new InputStream() {
+                        private long position;
+
+                        @Override
+                        public int read() {
+                            return isOver.get() ? -1 : ignored[(int) (position++ % ignored.length)] & 0xFF;
+                        }
+                    };
+                    readers.submit(() -> {
+                        started.release();
+                        return new ConnectionInput(endless, () -> 0).readEnd(new RecordedConnection());
+                    });
+                    started.acquire();
+                }
             } finally {
                 isOver.set(true);
             }
