@@ -81,7 +81,13 @@ public class NetworkScenario implements Scenario {
             }
             secret = new Digest(world.random().nextLong(), 0, 0, 0);
             secrets.put(OpenUploads.hash(secret), secret);
-            site.store().submit(StoreCommand.open(secret), sweep -> put(sweep, 0));
+            site.store().submit(StoreCommand.open(secret), sweep -> {
+                if (sweep == StoreLedger.REFUSED) { // a recovery has lost the client, so the outcome is unknown
+                    open();
+                } else {
+                    put(sweep, 0);
+                }
+            });
         }
 
         private void put(final long sweep, final int from) {
@@ -90,7 +96,7 @@ public class NetworkScenario implements Scenario {
             }
             if (from == frames.size()) {
                 site.store().submit(StoreCommand.close(secret, root), result -> {
-                    if (result == StoreLedger.REFUSED) { // the upload has expired
+                    if (result == StoreLedger.REFUSED) { // a sweep or a recovery has ended the upload
                         open();
                     } else {
                         uploads.remove(this);

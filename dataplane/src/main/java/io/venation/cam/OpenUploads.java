@@ -51,8 +51,9 @@ final class OpenUploads {
         entries.set(key, value);
     }
 
-    /** Adds an upload that protects all frames until it expires. No secret has its key, so no user can end it. */
-    void protectAll(final long logTimeMs) {
+    /** Ends all uploads, and adds one that protects all frames until it expires. No secret has its key, so no user can end it. */
+    void replaceAll(final long logTimeMs) {
+        entries.scan(StoreLedger.key(KIND), Integer.MAX_VALUE).keySet().forEach(key -> entries.set(key, null));
         add(StoreLedger.key(KIND, StoreCommand.NONE), 1, logTimeMs);
     }
 

@@ -67,7 +67,7 @@ public record StoreCommand(
 
     /**
      * Ends an upload, and protects its frames from now on. The ledger refuses this if a sweep has ended the upload,
-     * because it had expired.
+     * because it had expired, or if the ledger was recovered since it began.
      *
      * @param secret of the upload. Its frames are all acknowledged.
      * @param root   from which they are reachable.

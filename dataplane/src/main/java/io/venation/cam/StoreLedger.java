@@ -358,13 +358,15 @@ public class StoreLedger implements StateMachine {
      *
      * <p>Nodes can know later maps and sweeps, so the next ones get higher numbers. Roots can be lost. An upload that nobody can end protects
      * their frames until it expires, so that users can add the roots again.
+     *
+     * <p>All other uploads end. A lost sweep can have ended them already, and the holders then free their frames.
      */
     @Override
     public void onRecovery(final long logTimeMs) {
         entries.onRecovery(logTimeMs);
         if (state != null) {
             state = new State(state.map().recovered(), state.sweep() + RECOVERY_STEP, state.limit(), null);
-            uploads.protectAll(logTimeMs);
+            uploads.replaceAll(logTimeMs);
         }
     }
 

@@ -1,18 +1,37 @@
 package io.venation.cam;
 
+import static org.junit.jupiter.api.Assertions.assertNull;
+
 import io.venation.receipt.Digest;
+import io.venation.sim.Fault;
 import io.venation.sim.ScenarioContract;
+import io.venation.sim.Simulation;
 import io.venation.sim.World;
 import io.venation.store.FrameStore;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Recovers the ledger from an old state, while nodes use the store. */
 final class LostLedgerTest extends ScenarioContract {
     LostLedgerTest() {
         super(LostLedgerScenario::new, 4, 10);
+    }
+
+    /**
+     * With the first two seeds, the recovered state has an upload that a lost sweep has ended. The holders free its frames before or after
+     * the recovery. With the third seed, a node does not learn whether the ledger has opened its upload.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {793, -718_255_265_233_196_082L, 8_622_517_764_208_109_163L})
+    void shouldLoseNoFramesOfUploadsThatSpanTheRecovery(final long seed) {
+        assertNull(new Simulation(LostLedgerScenario::new)
+                .run(seed, EnumSet.allOf(Fault.class), null)
+                .failure());
     }
 
     /**

@@ -357,6 +357,21 @@ final class StoreLedgerTest {
         assertEquals(apply(StoreCommand.sweep()), ledger.state().limit());
     }
 
+    /** A lost sweep can have ended the upload, and freed its frames. */
+    @Test
+    void shouldRefuseTheRootOfAnUploadFromBeforeARecovery() {
+        apply(StoreCommand.open(id(7)));
+        apply(StoreCommand.open(id(8)));
+        ledger.onRecovery(timeMs);
+        assertEquals(StoreLedger.REFUSED, apply(StoreCommand.close(id(7), ROOT)));
+        assertEquals(
+                StoreLedger.REFUSED,
+                apply(StoreCommand.assign(id(8), "site", ROOT, sign(1, assignment("site", ROOT)))));
+
+        apply(StoreCommand.open(id(9)));
+        assertEquals(0, apply(StoreCommand.close(id(9), ROOT)));
+    }
+
     /** Members can make a state of the ledger at different times, for example after a restart. */
     @Test
     void shouldHaveARootThatDependsOnlyOnTheState() {

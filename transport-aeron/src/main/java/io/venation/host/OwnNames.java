@@ -48,7 +48,7 @@ final class OwnNames {
      * @param secret     of the upload that contains the snapshot. It has no meaning if the name is removed.
      * @param snapshot   null to remove the name.
      * @param isExpected receives the snapshot that has the name now, or null. Another process can have changed it.
-     * @return false if the upload has expired, or if the snapshot is not the expected one.
+     * @return false if the ledger has ended the upload, or if the snapshot is not the expected one.
      * @throws IOException if the name belongs to another key, or if the outcome is unknown. The message is one line for the user.
      */
     boolean assign(final Digest secret, final String name, final Digest snapshot, final Predicate<Digest> isExpected)

@@ -286,8 +286,9 @@ final class OwnUpload {
         force();
         try {
             if (!command.test(current.secret)) {
-                throw new UncheckedIOException(new IOException(
-                        "the upload has taken more than a day, and a sweep has ended it. Put the files again"));
+                throw new UncheckedIOException(
+                        new IOException(
+                                "the upload has ended, because it took more than a day or the ledger was recovered. Put the files again"));
             }
         } catch (final UncheckedIOException e) {
             current.failure.set(e);
