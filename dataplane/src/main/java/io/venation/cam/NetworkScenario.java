@@ -95,7 +95,7 @@ public class NetworkScenario implements Scenario {
                 return;
             }
             if (from == frames.size()) {
-                site.store().submit(StoreCommand.close(secret, root), result -> {
+                site.store().submit(StoreCommand.close(secret, sweep, root), result -> {
                     if (result == StoreLedger.REFUSED) { // a sweep or a recovery has ended the upload
                         open();
                     } else {

@@ -44,6 +44,17 @@ final class OpenUploads {
         return StoreLedger.key(KIND, hash(command.secret()));
     }
 
+    /** Returns whether the entry of an upload exists, and has the number that a command expects. */
+    static boolean matches(final byte[] upload, final StoreCommand command) {
+        return upload != null
+                && (command.number() == 0 || command.number() == decoder(upload).sweep());
+    }
+
+    private static OpenUploadDecoder decoder(final byte... upload) {
+        return new OpenUploadDecoder()
+                .wrap(new UnsafeBuffer(upload), 0, OpenUploadDecoder.BLOCK_LENGTH, OpenUploadDecoder.SCHEMA_VERSION);
+    }
+
     /** Adds an upload whose frames have a sweep number. */
     void add(final byte[] key, final long sweep, final long logTimeMs) {
         final byte[] value = new byte[OpenUploadEncoder.BLOCK_LENGTH];
@@ -67,12 +78,7 @@ final class OpenUploads {
         long lowest = next;
         for (final Map.Entry<byte[], byte[]> upload :
                 entries.scan(StoreLedger.key(KIND), Integer.MAX_VALUE).entrySet()) {
-            final OpenUploadDecoder decoder = new OpenUploadDecoder()
-                    .wrap(
-                            new UnsafeBuffer(upload.getValue()),
-                            0,
-                            OpenUploadDecoder.BLOCK_LENGTH,
-                            OpenUploadDecoder.SCHEMA_VERSION);
+            final OpenUploadDecoder decoder = decoder(upload.getValue());
             if (logTimeMs - decoder.openedMs() < uploadMs) {
                 lowest = Math.min(lowest, decoder.sweep());
             } else {

@@ -35,7 +35,7 @@ public final class ShardMap {
     /** Most copies of a frame. */
     public static final int COPY_LIMIT = 7;
 
-    /** More versions than the ledger can lose. */
+    /** More versions or sweeps than the ledger can lose. */
     private static final long RECOVERY_STEP = 1L << 32;
 
     private static final int NODE_LIMIT = SHARD_LIMIT * (COPY_LIMIT + 1);
@@ -240,10 +240,11 @@ public final class ShardMap {
     /**
      * Continues after a recovery of the ledger. The lost maps can have had other holders, so no put with one of them is valid any more.
      *
+     * @param count how often the ledger was recovered, including this time.
      * @return a map with the same holders, and without changes. Its version is higher than those of all lost maps.
      */
-    ShardMap recovered() {
-        final long next = version + RECOVERY_STEP;
+    ShardMap recovered(final long count) {
+        final long next = afterRecovery(version, count);
         return new ShardMap(
                 next,
                 copies,
@@ -252,6 +253,16 @@ public final class ShardMap {
                 shards.stream()
                         .map(shard -> new Shard(next, shard.holders(), null, null))
                         .toList());
+    }
+
+    /**
+     * Returns a version or the number of a sweep that is higher than all lost ones. The lost changes can include an earlier recovery.
+     *
+     * @param number in the recovered state.
+     * @param count  how often the ledger was recovered, including this time.
+     */
+    static long afterRecovery(final long number, final long count) {
+        return count * RECOVERY_STEP + number % RECOVERY_STEP;
     }
 
     /** Returns whether the ledger was ever recovered. Then other nodes can have acknowledged frames that their holders lack. */

@@ -52,8 +52,9 @@ public record StoreCommand(
         this(kind, shard, number, digest, leaving, "", Signature.NONE, NONE);
     }
 
-    private static StoreCommand ofUpload(final StoreCommandKind kind, final Digest secret, final Digest root) {
-        return new StoreCommand(kind, 0, 0, root, NONE, "", Signature.NONE, secret);
+    private static StoreCommand ofUpload(
+            final StoreCommandKind kind, final Digest secret, final long sweep, final Digest root) {
+        return new StoreCommand(kind, 0, sweep, root, NONE, "", Signature.NONE, secret);
     }
 
     /**
@@ -62,7 +63,7 @@ public record StoreCommand(
      * @param secret random. Other users can see the upload in the ledger, but only this number ends it.
      */
     public static StoreCommand open(final Digest secret) {
-        return ofUpload(StoreCommandKind.OPEN, secret, NONE);
+        return ofUpload(StoreCommandKind.OPEN, secret, 0, NONE);
     }
 
     /**
@@ -70,15 +71,17 @@ public record StoreCommand(
      * because it had expired, or if the ledger was recovered since it began.
      *
      * @param secret of the upload. Its frames are all acknowledged.
+     * @param sweep  result of {@link #open}, or 0 to omit this check. After a recovery, a client repeats lost commands. The same secret can
+     *               then have another number, which does not protect the frames.
      * @param root   from which they are reachable.
      */
-    public static StoreCommand close(final Digest secret, final Digest root) {
-        return ofUpload(StoreCommandKind.CLOSE, secret, root);
+    public static StoreCommand close(final Digest secret, final long sweep, final Digest root) {
+        return ofUpload(StoreCommandKind.CLOSE, secret, sweep, root);
     }
 
     /** Ends an upload without a root. The next sweep frees its frames. */
     public static StoreCommand abort(final Digest secret) {
-        return ofUpload(StoreCommandKind.ABORT, secret, NONE);
+        return ofUpload(StoreCommandKind.ABORT, secret, 0, NONE);
     }
 
     /**
@@ -86,16 +89,21 @@ public record StoreCommand(
      * signatures of this key.
      *
      * @param secret    of the upload that this command ends, as {@link #close} does. It has no meaning if the name is removed.
+     * @param sweep     as for {@link #close}.
      * @param name      of the snapshot.
      * @param snapshot  digest, or null to remove the name.
      * @param signature of {@link SnapshotNames#assignment}.
      */
     public static StoreCommand assign(
-            final Digest secret, final String name, final Digest snapshot, final Signature signature) {
+            final Digest secret,
+            final long sweep,
+            final String name,
+            final Digest snapshot,
+            final Signature signature) {
         return new StoreCommand(
                 StoreCommandKind.ASSIGN,
                 0,
-                0,
+                sweep,
                 snapshot == null ? NONE : snapshot,
                 NONE,
                 name,

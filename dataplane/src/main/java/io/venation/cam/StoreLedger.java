@@ -66,8 +66,6 @@ public class StoreLedger implements StateMachine {
     public static final long DRAINED = -2;
 
     private static final long DONE = 0;
-    /** More sweeps than the ledger can lose. */
-    private static final long RECOVERY_STEP = 1L << 32;
     /** Nodes that should store each frame, until a command changes this. */
     private static final int COPIES = 3;
     /** The first byte of a command for the map of the users is lower than that of any {@link StoreCommand}. */
@@ -297,7 +295,7 @@ public class StoreLedger implements StateMachine {
     private long apply(final long logTimeMs, final StoreCommand command) {
         return switch (command.kind()) {
             case OPEN -> open(OpenUploads.key(command), logTimeMs);
-            case CLOSE -> close(OpenUploads.key(command), command.digest());
+            case CLOSE -> close(command);
             case ABORT -> delete(OpenUploads.key(command));
             case REMOVE -> delete(key('r', command.digest()));
             case CHANGE -> change(command);
@@ -331,24 +329,23 @@ public class StoreLedger implements StateMachine {
         return state.sweep();
     }
 
-    private long close(final byte[] upload, final Digest root) {
-        if (!isOpen(entries.get(upload))) {
+    private long close(final StoreCommand command) {
+        if (!isOpen(command)) {
             return REFUSED;
         }
-        entries.set(upload, null);
-        entries.set(key('r', root), NOTHING);
+        entries.set(OpenUploads.key(command), null);
+        entries.set(key('r', command.digest()), NOTHING);
         return DONE;
     }
 
     /** Assigns a snapshot to a name, which ends its upload, or removes the name. */
     private long assign(final StoreCommand command) {
-        final byte[] upload = OpenUploads.key(command);
         final boolean isRemoval = command.digest().equals(StoreCommand.NONE);
-        if (!isRemoval && !isOpen(entries.get(upload)) || !SnapshotNames.assign(entries, network, command)) {
+        if (!isRemoval && !isOpen(command) || !SnapshotNames.assign(entries, network, command)) {
             return REFUSED;
         }
         if (!isRemoval) {
-            entries.set(upload, null);
+            entries.set(OpenUploads.key(command), null);
         }
         return DONE;
     }
@@ -365,14 +362,16 @@ public class StoreLedger implements StateMachine {
     public void onRecovery(final long logTimeMs) {
         entries.onRecovery(logTimeMs);
         if (state != null) {
-            state = new State(state.map().recovered(), state.sweep() + RECOVERY_STEP, state.limit(), null);
+            final long count = epoch.generation();
+            state = new State(
+                    state.map().recovered(count), ShardMap.afterRecovery(state.sweep(), count), state.limit(), null);
             uploads.replaceAll(logTimeMs);
         }
     }
 
-    /** Returns whether an upload can still get a root. A sweep ends the expired ones. Until then, their frames are protected. */
-    boolean isOpen(final byte... upload) {
-        return upload != null;
+    /** Returns whether the upload of a command can still get a root. A sweep ends the expired ones. Until then, their frames are protected. */
+    boolean isOpen(final StoreCommand command) {
+        return OpenUploads.matches(entries.get(OpenUploads.key(command)), command);
     }
 
     /** Begins a sweep, and ends the expired uploads. The limit protects the frames of the other uploads. */

@@ -151,7 +151,7 @@ public record Epoch(long number, long attempt, List<Digest> members, Trust trust
     }
 
     /** Returns how often the ledger was recovered before this epoch, or with it. */
-    long generation() {
+    public long generation() {
         return generation(number);
     }
 

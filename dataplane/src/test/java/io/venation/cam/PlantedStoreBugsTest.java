@@ -120,7 +120,7 @@ final class PlantedStoreBugsTest {
         ACCEPTS_A_ROOT_FROM_AN_EXPIRED_UPLOAD(
                 4, withMachines((store, first, uploadMs) -> new StoreLedger(store, NETWORK, first, uploadMs) {
                     @Override
-                    boolean isOpen(final byte... upload) {
+                    boolean isOpen(final StoreCommand command) {
                         return true;
                     }
                 }));

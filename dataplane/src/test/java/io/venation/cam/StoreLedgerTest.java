@@ -10,6 +10,7 @@ import io.venation.codec.ledger.MapCondition;
 import io.venation.frame.LatticeFrame;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
+import io.venation.ledger.Epoch;
 import io.venation.ledger.OrderedMap;
 import io.venation.node.Signature;
 import io.venation.node.Statement;
@@ -62,7 +63,7 @@ final class StoreLedgerTest {
         assertEquals(2, apply(StoreCommand.sweep()));
         assertEquals(2, apply(StoreCommand.open(id(8))));
         assertEquals(1, ledger.state().limit());
-        assertEquals(0, apply(StoreCommand.close(id(7), ROOT)));
+        assertEquals(0, apply(StoreCommand.close(id(7), 0, ROOT)));
         assertEquals(3, apply(StoreCommand.sweep()));
         assertEquals(2, ledger.state().limit());
         assertEquals(0, apply(StoreCommand.abort(id(8))));
@@ -75,7 +76,7 @@ final class StoreLedgerTest {
         apply(StoreCommand.open(id(7)));
         timeMs += UPLOAD_MS;
         apply(StoreCommand.sweep());
-        assertEquals(StoreLedger.REFUSED, apply(StoreCommand.close(id(7), ROOT)));
+        assertEquals(StoreLedger.REFUSED, apply(StoreCommand.close(id(7), 0, ROOT)));
         assertEquals(StoreLedger.REFUSED, apply(StoreCommand.remove(ROOT)));
     }
 
@@ -88,13 +89,13 @@ final class StoreLedgerTest {
         final byte[] key = entries.scan(new byte[] {0, 'u'}, Integer.MAX_VALUE).firstKey();
         for (int offset = 0; offset + 32 <= key.length; offset++) {
             final Digest visible = Digest.read(key, offset);
-            assertEquals(StoreLedger.REFUSED, apply(StoreCommand.close(visible, ROOT)));
+            assertEquals(StoreLedger.REFUSED, apply(StoreCommand.close(visible, 0, ROOT)));
             assertEquals(StoreLedger.REFUSED, apply(StoreCommand.abort(visible)));
             assertEquals(
                     StoreLedger.REFUSED,
-                    apply(StoreCommand.assign(visible, "site", ROOT, sign(1, assignment("site", ROOT)))));
+                    apply(StoreCommand.assign(visible, 0, "site", ROOT, sign(1, assignment("site", ROOT)))));
         }
-        assertEquals(0, apply(StoreCommand.close(id(7), ROOT)));
+        assertEquals(0, apply(StoreCommand.close(id(7), 0, ROOT)));
     }
 
     @Test
@@ -262,7 +263,7 @@ final class StoreLedgerTest {
         apply(StoreCommand.sweep());
         apply(StoreCommand.mark(2, 47, ROOT));
         assertEquals(48, losses().size());
-        apply(StoreCommand.close(id(7), id(101)));
+        apply(StoreCommand.close(id(7), 0, id(101)));
         apply(StoreCommand.sweep());
         apply(StoreCommand.mark(3, 47, ROOT));
         assertEquals(Set.of(), losses());
@@ -323,6 +324,39 @@ final class StoreLedgerTest {
         assertEquals(ledger.root(), other.root());
     }
 
+    private void recover(final int count) {
+        ledger.onEpoch(new Epoch(count * 1_000_000_000L, 0, List.of(id(1))));
+        ledger.onRecovery(timeMs);
+    }
+
+    /** A member of the first recovery can lack all its states. */
+    @Test
+    void shouldReplaceTheStatesOfALostRecovery() {
+        final Digest last = ledger.root();
+        recover(1);
+        apply(StoreCommand.sweep());
+        apply(StoreCommand.change(5, ledger.state().map().version(), id(4), id(1)));
+        final StoreMessage.State lost = ledger.state();
+        ledger.open(last);
+        recover(2);
+        assertTrue(ledger.state().sweep() > lost.sweep());
+        assertTrue(ledger.state().map().version() > lost.map().version());
+    }
+
+    /** The client repeats a lost OPEN if an earlier command has had no answer. The user still puts frames with the first number. */
+    @Test
+    void shouldRefuseTheRootOfAnUploadThatWasOpenedAgain() {
+        final Digest last = ledger.root();
+        final long lost = apply(StoreCommand.open(id(7)));
+        ledger.open(last);
+        recover(1);
+        final long sweep = apply(StoreCommand.open(id(7)));
+        assertEquals(StoreLedger.REFUSED, apply(StoreCommand.close(id(7), lost, ROOT)));
+        final Signature signature = sign(1, assignment("site", ROOT));
+        assertEquals(StoreLedger.REFUSED, apply(StoreCommand.assign(id(7), lost, "site", ROOT, signature)));
+        assertEquals(0, apply(StoreCommand.assign(id(7), sweep, "site", ROOT, signature)));
+    }
+
     /** Nodes know later states than the recovered one. */
     @Test
     void shouldReplaceAllLostStatesAfterARecovery() {
@@ -335,7 +369,7 @@ final class StoreLedgerTest {
         }
         final StoreMessage.State lost = ledger.state();
         ledger.open(last);
-        ledger.onRecovery(timeMs);
+        recover(1);
         final StoreMessage.State next = ledger.state();
         assertEquals(first.shards().size(), next.map().shards().size());
         assertTrue(next.sweep() > lost.sweep());
@@ -349,7 +383,7 @@ final class StoreLedgerTest {
     @Test
     void shouldProtectAllFramesAfterARecovery() {
         apply(StoreCommand.sweep());
-        ledger.onRecovery(timeMs);
+        recover(1);
         apply(StoreCommand.abort(StoreCommand.NONE));
         apply(StoreCommand.sweep());
         assertEquals(1, ledger.state().limit());
@@ -362,14 +396,14 @@ final class StoreLedgerTest {
     void shouldRefuseTheRootOfAnUploadFromBeforeARecovery() {
         apply(StoreCommand.open(id(7)));
         apply(StoreCommand.open(id(8)));
-        ledger.onRecovery(timeMs);
-        assertEquals(StoreLedger.REFUSED, apply(StoreCommand.close(id(7), ROOT)));
+        recover(1);
+        assertEquals(StoreLedger.REFUSED, apply(StoreCommand.close(id(7), 0, ROOT)));
         assertEquals(
                 StoreLedger.REFUSED,
-                apply(StoreCommand.assign(id(8), "site", ROOT, sign(1, assignment("site", ROOT)))));
+                apply(StoreCommand.assign(id(8), 0, "site", ROOT, sign(1, assignment("site", ROOT)))));
 
         apply(StoreCommand.open(id(9)));
-        assertEquals(0, apply(StoreCommand.close(id(9), ROOT)));
+        assertEquals(0, apply(StoreCommand.close(id(9), 0, ROOT)));
     }
 
     /** Members can make a state of the ledger at different times, for example after a restart. */
@@ -424,7 +458,7 @@ final class StoreLedgerTest {
 
     /** Returns a command that a key has signed for the current state. */
     private StoreCommand assign(final int key, final String name, final Digest snapshot) {
-        return StoreCommand.assign(id(7), name, snapshot, sign(key, assignment(key, name, snapshot)));
+        return StoreCommand.assign(id(7), 0, name, snapshot, sign(key, assignment(key, name, snapshot)));
     }
 
     private long applyInUpload(final StoreCommand command) {
@@ -467,9 +501,9 @@ final class StoreLedgerTest {
                 sign(1, elsewhere),
                 sign(1, assignment("site", id(101))),
                 sign(1, assignment("other", ROOT)))) {
-            assertEquals(StoreLedger.REFUSED, applyInUpload(StoreCommand.assign(id(7), "site", ROOT, forged)));
+            assertEquals(StoreLedger.REFUSED, applyInUpload(StoreCommand.assign(id(7), 0, "site", ROOT, forged)));
         }
-        final StoreCommand command = StoreCommand.assign(id(7), "site", ROOT, valid);
+        final StoreCommand command = StoreCommand.assign(id(7), 0, "site", ROOT, valid);
         assertEquals(StoreLedger.REFUSED, apply(command), "without an upload");
         assertEquals(0, applyInUpload(command));
     }

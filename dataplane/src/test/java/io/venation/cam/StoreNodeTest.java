@@ -11,6 +11,7 @@ import io.venation.codec.cam.StoreHeadEncoder;
 import io.venation.frame.LatticeFrame;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
+import io.venation.ledger.Epoch;
 import io.venation.ledger.OrderedMap;
 import io.venation.ledger.Outcome;
 import io.venation.node.Host;
@@ -383,7 +384,7 @@ final class StoreNodeTest {
         final List<Digest> frames = frames(2 * StoreMessage.FRAME_LIMIT + 1);
         final Digest last = nodes.getLast();
         disks.computeIfAbsent(last, key -> new Disk()).frames.addAll(frames);
-        start(map().recovered());
+        start(map().recovered(1));
         world.run(MINUTE_MS);
         nodes.subList(0, 3).forEach(node -> assertEquals(new TreeSet<>(frames), disks.get(node).frames));
         assertEquals(Set.of(), disks.get(last).frames);
@@ -405,6 +406,7 @@ final class StoreNodeTest {
             wanted = Set.copyOf(frames);
             sweep(ledger, store, node);
             ledger.open(first);
+            ledger.onEpoch(new Epoch(1_000_000_000, 0, nodes.subList(0, 1)));
             ledger.onRecovery(1);
             wanted = Set.of();
             sweep(ledger, store, node);

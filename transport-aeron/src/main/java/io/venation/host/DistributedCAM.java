@@ -179,16 +179,21 @@ public final class DistributedCAM implements RootedStore {
         }
         final boolean isOffered = (upload.isWhole(pinned) || offer(pinned)) && offerOne(root);
         if (isOffered) {
-            upload.end(secret -> name == null
-                    ? submit(StoreCommand.close(secret, pinned)) != StoreLedger.REFUSED
-                    : assign(secret, name, pinned, isReplacing));
+            upload.end((secret, sweep) -> name == null
+                    ? submit(StoreCommand.close(secret, sweep, pinned)) != StoreLedger.REFUSED
+                    : assign(secret, sweep, name, pinned, isReplacing));
         }
         return isOffered;
     }
 
-    private boolean assign(final Digest secret, final String name, final Digest snapshot, final boolean isReplacing) {
+    private boolean assign(
+            final Digest secret,
+            final long sweep,
+            final String name,
+            final Digest snapshot,
+            final boolean isReplacing) {
         try {
-            return ownNames.assign(secret, name, snapshot, earlier -> {
+            return ownNames.assign(secret, sweep, name, snapshot, earlier -> {
                 if (earlier != null && !isReplacing) {
                     throw new UncheckedIOException(new IOException(SnapshotWriter.inUse(name)));
                 }
@@ -229,9 +234,8 @@ public final class DistributedCAM implements RootedStore {
 
                             @Override
                             public void onChunk(final long address, final int length) {
-                                isWhole[0] = isWhole[0]
-                                        && offerOne(address); // stops at the first missing frame, because each takes
-                                // seconds
+                                // stops at the first missing frame, because each takes seconds
+                                isWhole[0] = isWhole[0] && offerOne(address);
                             }
 
                             @Override
@@ -259,7 +263,7 @@ public final class DistributedCAM implements RootedStore {
         try {
             for (final String name : names) {
                 if (ownNames.isOwn(ledger, name)) {
-                    return ownNames.assign(null, name, null, removed::equals);
+                    return ownNames.assign(null, 0, name, null, removed::equals);
                 }
             }
             final boolean isDone = access.submit(StoreCommand.remove(removed)) != StoreLedger.REFUSED;

@@ -46,12 +46,18 @@ final class OwnNames {
      * Assigns a snapshot to a name, or removes the name. Signs again if another process with this key has changed a name in the meantime.
      *
      * @param secret     of the upload that contains the snapshot. It has no meaning if the name is removed.
+     * @param sweep      number of that upload.
      * @param snapshot   null to remove the name.
      * @param isExpected receives the snapshot that has the name now, or null. Another process can have changed it.
      * @return false if the ledger has ended the upload, or if the snapshot is not the expected one.
      * @throws IOException if the name belongs to another key, or if the outcome is unknown. The message is one line for the user.
      */
-    boolean assign(final Digest secret, final String name, final Digest snapshot, final Predicate<Digest> isExpected)
+    boolean assign(
+            final Digest secret,
+            final long sweep,
+            final String name,
+            final Digest snapshot,
+            final Predicate<Digest> isExpected)
             throws IOException {
         final Digest network = access.network();
         final NodeKey key = access.keys().key();
@@ -71,7 +77,8 @@ final class OwnNames {
             if (assignment.equals(refused)) {
                 return false;
             }
-            final StoreCommand command = StoreCommand.assign(secret, name, snapshot, KeySigner.sign(key, assignment));
+            final StoreCommand command =
+                    StoreCommand.assign(secret, sweep, name, snapshot, KeySigner.sign(key, assignment));
             if (access.submit(command) != StoreLedger.REFUSED) {
                 return true;
             }

@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 
 /**
  * The upload of a {@link DistributedCAM}. The first put opens it in the ledger, and a command that adds a root ends it.
@@ -280,12 +280,12 @@ final class OwnUpload {
     /**
      * Ends the upload with a root. If that fails, the ledger can have ended it anyway, so another one begins.
      *
-     * @param command receives the secret of the upload. Returns whether the ledger has added the root.
+     * @param command receives the secret and the sweep number of the upload. Returns whether the ledger has added the root.
      */
-    void end(final Predicate<Digest> command) {
+    void end(final BiPredicate<Digest, Long> command) {
         force();
         try {
-            if (!command.test(current.secret)) {
+            if (!command.test(current.secret, current.sweep)) {
                 throw new UncheckedIOException(
                         new IOException(
                                 "the upload has ended, because it took more than a day or the ledger was recovered. Put the files again"));

@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
+import io.venation.host.LostSnapshot;
 import io.venation.metrics.Metric;
 import io.venation.security.KeyDirectory;
+import io.venation.security.NodeId;
+import io.venation.security.TrustedNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -108,6 +111,7 @@ final class NetworkStoreCommandTest {
             succeed("snapshot", "rm", "site");
             assertEquals(0, kept());
             assertEquals("0 frames, 0 roots, 0 damaged\n", succeed("store", "verify"));
+            removeALostSnapshot();
             refuseStrangers();
             protectNames();
         }
@@ -299,6 +303,16 @@ final class NetworkStoreCommandTest {
             Thread.onSpinWait(); // the ledger has not applied the removal of the user yet
         }
         assertEquals("", succeed("snapshot", "list"));
+    }
+
+    private void removeALostSnapshot() throws IOException {
+        final KeyDirectory keys = new KeyDirectory(folder.resolve("node/keys"), new char[0]);
+        final NodeId self = keys.key().id();
+        keys.trustMembers(() -> List.of(TrustedNode.unnamed(self, List.of(), "")));
+        LostSnapshot.create(address, keys, "lost");
+        assertEquals("", succeed("snapshot", "list"));
+        succeed("snapshot", "rm", "lost");
+        assertEquals(0, kept());
     }
 
     private String id(final String user) throws IOException {

@@ -149,7 +149,7 @@ final class HostileRequestsTest {
         final Digest any = node.network();
         final Statement statement = new Statement(any, 1, Statement.Kind.MEMBER, any, any);
         for (final NodeKey signer : List.of(user, keys.key())) {
-            final byte[] command = StoreCommand.assign(any, "site", any, KeySigner.sign(signer, statement))
+            final byte[] command = StoreCommand.assign(any, 0, "site", any, KeySigner.sign(signer, statement))
                     .toBytes();
             assertEquals(signer == user, StoreCommand.isOfWriter(user.id().digest(), command));
         }

@@ -391,7 +391,7 @@ final class NetworkStoreTest {
             final Digest secret = new Digest(1, 2, 3, 4);
             access.submit(StoreCommand.open(secret));
             cam.force();
-            access.submit(StoreCommand.close(secret, lost));
+            access.submit(StoreCommand.close(secret, 0, lost));
         }
         try (DistributedCAM cam = node.cam(); // an open upload would keep the losses
                 Arena arena = Arena.ofConfined()) {
