@@ -49,7 +49,7 @@
   <sbe:message name="StoreCommand" id="2" description="the fields that a kind does not need are 0">
     <field name="kind" id="1" type="StoreCommandKind"/>
     <field name="shard" id="2" type="uint8"/>
-    <field name="number" id="3" type="uint64" description="of the sweep, since when the shard has its holders, version of the shard map, capacity in bytes, copies of each frame, or 1 to drain a node and 0 to use it again"/>
+    <field name="number" id="3" type="uint64" description="of the sweep, result of OPEN, since when the shard has its holders, version of the shard map, capacity in bytes, copies of each frame, or 1 to drain a node and 0 to use it again"/>
     <field name="digest" id="4" type="Words" description="root, snapshot, marks or node"/>
     <field name="leaving" id="5" type="Words" description="holder that the new node replaces"/>
     <field name="signature" id="6" type="SignatureWords" description="of the owner of a name"/>

@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * @param kind      of the command.
  * @param shard     number of a shard.
- * @param number    of a sweep, {@link Shard#since}, version of the shard map, bytes, copies, or a boolean.
+ * @param number    of a sweep, result of {@link #open}, {@link Shard#since}, version of the shard map, bytes, copies, or a boolean.
  * @param digest    root, snapshot, marks or node.
  * @param leaving   holder that a new node replaces.
  * @param name      of a snapshot.
@@ -71,8 +71,8 @@ public record StoreCommand(
      * because it had expired, or if the ledger was recovered since it began.
      *
      * @param secret of the upload. Its frames are all acknowledged.
-     * @param sweep  result of {@link #open}, or 0 to omit this check. After a recovery, a client repeats lost commands. The same secret can
-     *               then have another number, which does not protect the frames.
+     * @param sweep  result of {@link #open}. The ledger refuses the command if the upload has another number; 0 skips this check. The number
+     *               changes if a client repeats a lost OPEN after a recovery.
      * @param root   from which they are reachable.
      */
     public static StoreCommand close(final Digest secret, final long sweep, final Digest root) {

@@ -353,10 +353,10 @@ public class StoreLedger implements StateMachine {
     /**
      * {@inheritDoc}
      *
+     * <p>Ends all open uploads, because a lost sweep can have freed their frames.
+     *
      * <p>Nodes can know later maps and sweeps, so the next ones get higher numbers. Roots can be lost. An upload that nobody can end protects
      * their frames until it expires, so that users can add the roots again.
-     *
-     * <p>All other uploads end. A lost sweep can have ended them already, and the holders then free their frames.
      */
     @Override
     public void onRecovery(final long logTimeMs) {

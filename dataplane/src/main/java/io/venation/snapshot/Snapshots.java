@@ -145,7 +145,8 @@ public final class Snapshots {
      *
      * @param text the name of a snapshot, the first digits of a root's digest (at least 4), or a complete digest. A name
      *             takes precedence over first digits. A complete digest is returned without a search, so it can also
-     *             identify an object below a root.
+     *             identify an object below a root. If nothing else matches, a store that assigns names also finds a snapshot whose frame
+     *             is lost.
      * @return the digest.
      * @throws SnapshotException if no root matches the text, or several.
      */
@@ -167,6 +168,11 @@ public final class Snapshots {
                     .toList();
         }
         if (found.isEmpty()) {
+            final Digest unreadable = names.get().orElse(Map.of()).get(text);
+            if (unreadable != null
+                    && !snapshots.containsKey(unreadable)) { // else its owner could disguise another snapshot
+                return unreadable;
+            }
             throw new SnapshotException(
                     text + ": no snapshot or root has this name or digest. List them: venation store ls --store DIR");
         }

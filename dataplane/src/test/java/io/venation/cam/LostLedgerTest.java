@@ -24,10 +24,11 @@ final class LostLedgerTest extends ScenarioContract {
 
     /**
      * With the first two seeds, the recovered state has an upload that a lost sweep has ended. The holders free its frames before or after
-     * the recovery. With the third seed, a node does not learn whether the ledger has opened its upload.
+     * the recovery. With the third seed, a node does not learn whether the ledger has opened its upload. With the last one,
+     * a node repeats a lost OPEN.
      */
     @ParameterizedTest
-    @ValueSource(longs = {793, -718_255_265_233_196_082L, 8_622_517_764_208_109_163L})
+    @ValueSource(longs = {793, -718_255_265_233_196_082L, 8_622_517_764_208_109_163L, 2_762})
     void shouldLoseNoFramesOfUploadsThatSpanTheRecovery(final long seed) {
         assertNull(new Simulation(LostLedgerScenario::new)
                 .run(seed, EnumSet.allOf(Fault.class), null)

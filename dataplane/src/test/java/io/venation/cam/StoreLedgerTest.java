@@ -329,7 +329,7 @@ final class StoreLedgerTest {
         ledger.onRecovery(timeMs);
     }
 
-    /** A member of the first recovery can lack all its states. */
+    /** The second recovery can begin from a state before the first one. */
     @Test
     void shouldReplaceTheStatesOfALostRecovery() {
         final Digest last = ledger.root();

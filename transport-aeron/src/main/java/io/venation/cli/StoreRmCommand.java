@@ -6,7 +6,7 @@ import io.venation.snapshot.Snapshots;
 import io.venation.store.RootedStore;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,17 +37,16 @@ final class StoreRmCommand extends SingleStoreCommand {
                 Arena arena = Arena.ofConfined()) {
             final Snapshots snapshots =
                     new Snapshots(store, command.kernels(), command.suite().digestAlgorithm());
-            final Map<String, Digest> names = store.names().orElse(Map.of()); // also of snapshots whose frames are lost
-            final Set<Digest> removable = new HashSet<>(names.values());
-            removable.addAll(
-                    isSnapshot
-                            ? snapshots.list().stream().map(Snapshot::digest).toList()
-                            : store.roots().keySet());
+            final Collection<Digest> removable = isSnapshot
+                    ? store.names()
+                            .map(Map::values)
+                            .orElseGet(() -> snapshots.list().stream()
+                                    .map(Snapshot::digest)
+                                    .toList())
+                    : store.roots().keySet();
             final Set<Digest> found = new LinkedHashSet<>();
             for (final String text : texts) {
-                final Digest root = names.containsKey(text) && !Snapshots.isDigest(text)
-                        ? names.get(text)
-                        : snapshots.findRoot(text);
+                final Digest root = snapshots.findRoot(text);
                 if (!removable.contains(root)) {
                     throw new CommandFailure(text + ": is not a " + (isSnapshot ? "snapshot" : "root")
                             + " of this store. List them: venation " + (isSnapshot ? "snapshot list" : "store ls")

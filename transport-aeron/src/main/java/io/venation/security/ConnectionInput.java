@@ -92,7 +92,7 @@ final class ConnectionInput {
     String readEnd(final ConnectionHandler handler) throws IOException {
         for (long count = 1; ; count++) {
             if (count % TURN_LENGTH == 0) {
-                LockSupport.parkNanos(1); // after Thread.yield(), the scheduler can choose this thread forever
+                LockSupport.parkNanos(1); // not Thread.yield(): the scheduler could choose this thread forever
             }
             final int end = read(NODE_MESSAGE_LIMIT);
             if (header.schemaId() != MessageHeaderDecoder.SCHEMA_ID) {

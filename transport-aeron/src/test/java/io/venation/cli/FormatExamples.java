@@ -380,7 +380,7 @@ final class FormatExamples {
         add("map-command", OrderedMap.put("colour".getBytes(UTF_8), "green".getBytes(UTF_8)));
         add(
                 "store-command",
-                StoreCommand.close(Digest.read(counting(), 0), 0, new Digest(1, 0, 0, 0))
+                StoreCommand.close(Digest.read(counting(), 0), 7, new Digest(1, 0, 0, 0))
                         .toBytes());
 
         final List<Digest> members = IntStream.rangeClosed(1, 4)

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
-import io.venation.host.LostSnapshot;
+import io.venation.host.DistributedCAM;
+import io.venation.host.UncheckedNames;
 import io.venation.metrics.Metric;
+import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
 import io.venation.security.TrustedNode;
@@ -309,10 +311,20 @@ final class NetworkStoreCommandTest {
         final KeyDirectory keys = new KeyDirectory(folder.resolve("node/keys"), new char[0]);
         final NodeId self = keys.key().id();
         keys.trustMembers(() -> List.of(TrustedNode.unnamed(self, List.of(), "")));
-        LostSnapshot.create(address, keys, "lost");
+        UncheckedNames.assign(address, keys, "lost", new Digest(5, 6, 7, 8));
         assertEquals("", succeed("snapshot", "list"));
         succeed("snapshot", "rm", "lost");
         assertEquals(0, kept());
+
+        succeed("snapshot", "create", "site", path("source"));
+        final Digest site;
+        try (DistributedCAM cam = DistributedCAM.connect(address, null, keys)) {
+            site = cam.names().orElseThrow().get("site");
+        }
+        UncheckedNames.assign(address, keys, "trap", site);
+        assertFails("no snapshot or root", run("node", "snapshot", "rm", "trap"));
+        succeed("snapshot", "rm", "site");
+        succeed("snapshot", "rm", "trap");
     }
 
     private String id(final String user) throws IOException {
