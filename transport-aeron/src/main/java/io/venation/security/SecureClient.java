@@ -60,6 +60,9 @@ public final class SecureClient implements AutoCloseable {
     /** The socket of the current attempt or connection. */
     private volatile Socket socket;
 
+    /** The last socket that the timer has closed, or null. */
+    private volatile Socket expired;
+
     /** The last connection, or null before the first one. */
     private volatile SecureConnection connection;
 
@@ -304,7 +307,8 @@ public final class SecureClient implements AutoCloseable {
             if (failure instanceof RefusedException) {
                 return name + " " + failure.getMessage();
             }
-            final String problem = failure instanceof EOFException ? "closed by the other end" : failure.getMessage();
+            final String cause = failure instanceof EOFException ? "closed by the other end" : failure.getMessage();
+            final String problem = expired == socket ? "the attempt took too long" : cause;
             return name + ": no TLS connection: " + problem
                     + ". Check that the command there runs, without --open, and that its TCP port is reachable";
         }
@@ -329,6 +333,7 @@ public final class SecureClient implements AutoCloseable {
                 startNs = nowNs;
             }
             if (nowNs - startNs >= (isConnected ? CONNECTION_LIFE_NS : ATTEMPT_NS)) {
+                expired = current;
                 CloseHelper.quietClose(current);
             }
             final SecureConnection last = connection;

@@ -419,7 +419,6 @@ class SecureConnectionTest {
         }
     }
 
-    /** Each byte ends the wait of the socket. */
     @Test
     void shouldTryAgainIfTheFirstHandshakeTakesTooLong() throws Exception {
         try (ServerSocket server = new ServerSocket(0)) {
@@ -433,6 +432,7 @@ class SecureConnectionTest {
         }
     }
 
+    /** Each byte ends the wait of the socket. */
     @Test
     void shouldGiveUpAStrangerThatAnswersSlowly() throws Exception {
         try (ServerSocket server = new ServerSocket(0)) {
@@ -457,6 +457,7 @@ class SecureConnectionTest {
             });
             final String reason = client.awaitEnd();
             assertTrue(reason.contains("no TLS connection"), reason);
+            assertFalse(reason.contains("Socket closed"), reason);
         }
     }
 
