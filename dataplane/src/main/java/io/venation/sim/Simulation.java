@@ -16,6 +16,11 @@ public final class Simulation {
     private static final long HEALED_LIMIT_MS = 120_000;
     /** The last one of so many seeds uses real messages and signatures. */
     private static final int REAL_INTERVAL = 100;
+    /**
+     * The last one of so many seeds begins with a full garbage collection. The nodes of finished runs have automatic arenas, but use little
+     * heap. So the JVM would keep gigabytes of their native memory.
+     */
+    private static final int COLLECTION_INTERVAL = 128;
 
     private final Supplier<Scenario> scenarios;
 
@@ -48,6 +53,9 @@ public final class Simulation {
      * @return the result.
      */
     public Result run(final long seed, final Set<Fault> faults, final Consumer<String> trace) {
+        if (Math.floorMod(seed, COLLECTION_INTERVAL) == COLLECTION_INTERVAL - 1) {
+            System.gc();
+        }
         try (Scenario scenario = scenarios.get()) {
             final boolean isReal = Math.floorMod(seed, REAL_INTERVAL) == REAL_INTERVAL - 1;
             final Set<Fault> possible = new HashSet<>(faults);
