@@ -509,6 +509,10 @@ public class NetworkScenario implements Scenario {
                     .forEach(upload -> anySite().store().submit(StoreCommand.abort(secrets.get(upload)), result -> {}));
             return "an upload is open";
         }
+        if (state.map().isRecovered() && sites().stream().anyMatch(this::hasFramesOfOthers)) {
+            lastSweepCount = 0; // the node copies garbage too, and only a later sweep frees that
+            return "a node does not return frames to their holders";
+        }
         if (state.sweep() > lastSweep) { // a late command has replaced the sweep, so its user must begin again
             lastSweepCount = 0;
         }
@@ -526,6 +530,11 @@ public class NetworkScenario implements Scenario {
             return "a sweep has just begun";
         }
         return wrongDisk();
+    }
+
+    private boolean hasFramesOfOthers(final ModelSite site) {
+        return site.frames(slot -> true).stream()
+                .anyMatch(frame -> !state.shardOf(frame).holders().contains(site.self()));
     }
 
     private boolean isUsable(final Digest node) {

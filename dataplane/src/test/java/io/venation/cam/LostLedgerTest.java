@@ -13,6 +13,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -30,9 +31,19 @@ final class LostLedgerTest extends ScenarioContract {
     @ParameterizedTest
     @ValueSource(longs = {793, -718_255_265_233_196_082L, 8_622_517_764_208_109_163L, 2_762})
     void shouldLoseNoFramesOfUploadsThatSpanTheRecovery(final long seed) {
-        assertNull(new Simulation(LostLedgerScenario::new)
+        assertNull(failure(seed));
+    }
+
+    /** With this seed, a former holder needs a second attempt to return frames that are garbage. */
+    @Test
+    void shouldFreeGarbageThatANodeReturnsLate() {
+        assertNull(failure(745_381_900_481_875_866L));
+    }
+
+    private static String failure(final long seed) {
+        return new Simulation(LostLedgerScenario::new)
                 .run(seed, EnumSet.allOf(Fault.class), null)
-                .failure());
+                .failure();
     }
 
     /**
