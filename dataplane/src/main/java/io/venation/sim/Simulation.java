@@ -17,8 +17,8 @@ public final class Simulation {
     /** The last one of so many seeds uses real messages and signatures. */
     private static final int REAL_INTERVAL = 100;
     /**
-     * The last one of so many seeds begins with a full garbage collection. The nodes of finished runs have automatic arenas, but use little
-     * heap. So the JVM would keep gigabytes of their native memory.
+     * Seeds between two full garbage collections. Only a collection frees the native memory of finished runs. They use little heap, so the
+     * JVM would otherwise keep gigabytes of this memory.
      */
     private static final int COLLECTION_INTERVAL = 128;
 

@@ -169,8 +169,8 @@ public final class Snapshots {
         }
         if (found.isEmpty()) {
             final Digest unreadable = names.get().orElse(Map.of()).get(text);
-            if (unreadable != null
-                    && !snapshots.containsKey(unreadable)) { // else its owner could disguise another snapshot
+            // A hostile user can assign a name to the snapshot of another user. That name must not find it.
+            if (unreadable != null && !snapshots.containsKey(unreadable)) {
                 return unreadable;
             }
             throw new SnapshotException(
