@@ -11,6 +11,7 @@ import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
@@ -75,6 +76,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
 
     private final StatusMessageFlyweight status = new StatusMessageFlyweight();
     private final StatusMessageFlyweight answer = new StatusMessageFlyweight();
+    private final NakFlyweight missing = new NakFlyweight(ByteBuffer.allocate(NakFlyweight.HEADER_LENGTH));
     private final DataHeaderFlyweight arrived = new DataHeaderFlyweight();
     private final UnsafeBuffer rebuilt = new UnsafeBuffer(0, 0);
     private final DataHeaderFlyweight header = new DataHeaderFlyweight();
@@ -337,7 +339,11 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             }
             final long overRunCount = overRuns.get();
             final int result = super.onDataPacket(header, buffer, length, source, transportIndex);
-            if (overRuns.get() == overRunCount || !image.hasReached(header)) {
+            if (overRuns.get() == overRunCount) {
+                return result;
+            }
+            if (!image.hasReached(header)) {
+                image.onSenderAhead();
                 return result;
             }
             // The padding ends beyond the window. Aeron ignores heartbeats there, so it would end the stream
@@ -433,6 +439,26 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             return transmit(message, source);
         }
         return transmit(image.line().report(message), source) == LineReport.END ? LineReport.OFFSET : 0;
+    }
+
+    /**
+     * Also requests the rest of the window, if a heartbeat was beyond it. Aeron ignores such a heartbeat, so it finds no gap if the last
+     * datagrams before a padding are lost. The stream would then end after a timeout, and begin again without their frames.
+     */
+    @Override
+    public void sendStatusMessage(
+            final ImageConnection[] connections,
+            final int sessionId,
+            final int streamId,
+            final int termId,
+            final int termOffset,
+            final int windowLength,
+            final short flags) {
+        super.sendStatusMessage(connections, sessionId, streamId, termId, termOffset, windowLength, flags);
+        final ImageGuard image = images.get(Hashing.compoundKey(streamId, sessionId));
+        if (image != null && image.takeMissingEnd(termId, termOffset, windowLength, missing)) {
+            sendNakMessage(connections, sessionId, streamId, missing.termId(), missing.termOffset(), missing.length());
+        }
     }
 
     /** Drops the request if the image has a line, because {@link ImageLine} requests all gaps sooner. */

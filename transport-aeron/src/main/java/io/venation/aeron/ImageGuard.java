@@ -2,6 +2,7 @@ package io.venation.aeron;
 
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.NakFlyweight;
 import io.venation.security.DatagramPeer;
 import io.venation.security.PeerAddress;
 import java.net.InetSocketAddress;
@@ -44,6 +45,7 @@ final class ImageGuard {
     private InetSocketAddress[] lastSources = {};
 
     private boolean isStarted;
+    private boolean isSenderAhead;
     private int firstTermId;
     private long highestPosition;
     private long lastPosition;
@@ -171,10 +173,39 @@ final class ImageGuard {
 
     /**
      * Returns whether a heartbeat is at the end of the received data. A sender that is further ahead must not keep the image alive,
-     * because it may no longer have the missing data. If the last datagram was lost, only an {@link ImageLine} requests it again.
+     * because it may no longer have the missing data.
      */
     boolean hasReached(final DataHeaderFlyweight heartbeat) {
         return isStarted && position(heartbeat.termId(), heartbeat.termOffset()) == highestPosition;
+    }
+
+    /** Records a heartbeat that is beyond both the window and the received data. */
+    void onSenderAhead() {
+        isSenderAhead = true;
+    }
+
+    /**
+     * Finds the part of a window that follows the received data, if {@link #onSenderAhead} was called since the last call.
+     *
+     * @param termId       of the beginning of the window.
+     * @param termOffset   of the beginning of the window.
+     * @param windowLength bytes.
+     * @param missing      receives the term, offset and length of the part. It ends with its term at the latest.
+     * @return whether there is such a part.
+     */
+    boolean takeMissingEnd(final int termId, final int termOffset, final int windowLength, final NakFlyweight missing) {
+        if (!isSenderAhead) {
+            return false;
+        }
+        isSenderAhead = false;
+        final long windowPosition = position(termId, termOffset);
+        final long position = isStarted ? Math.max(windowPosition, highestPosition) : windowPosition;
+        final int offset = (int) position & termLength - 1;
+        final long length = Math.min(windowPosition + windowLength - position, termLength - offset);
+        missing.termId(firstTermId + (int) (position >> termBits))
+                .termOffset(offset)
+                .length((int) length);
+        return length > 0;
     }
 
     /** Writes the position of the last received datagram into a header. That position was in the window. */

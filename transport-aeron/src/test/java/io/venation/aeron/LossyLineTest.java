@@ -9,8 +9,10 @@ import io.aeron.FragmentAssembler;
 import io.aeron.Publication;
 import io.aeron.Subscription;
 import io.aeron.driver.ThreadingMode;
+import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.venation.frame.LatticeFrame;
+import io.venation.frame.SealedFrameLayout;
 import io.venation.receipt.ReceiptFlyweight;
 import io.venation.seal.RejectReason;
 import io.venation.transfer.Turns;
@@ -20,9 +22,13 @@ import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
+import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -125,6 +131,61 @@ final class LossyLineTest {
                 subscription.poll(handler, 16);
                 return counts[1] == MESSAGE_COUNT;
             });
+        }
+    }
+
+    /**
+     * The window ends inside the padding of a term, and the last datagrams of that term are lost. The sender's heartbeats are then beyond
+     * the window, so Aeron finds no gap. Without a request, the stream would end after a timeout, and begin again without those frames.
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4})
+    void shouldRepairTheEndOfATermWhosePaddingLeavesTheWindow(final int arrivingCount) throws Exception {
+        final int windowCount = TestStream.TERM_LENGTH / 2 / SealedFrameLayout.STRIDE;
+        final int firstOffset = windowCount * SealedFrameLayout.STRIDE;
+        final int port = FreePort.find();
+        try (TestStream stream = new TestStream();
+                RelayedLine line = new RelayedLine(port)) {
+            final int lostOffset = firstOffset + arrivingCount * SealedFrameLayout.STRIDE;
+            line.relay((datagram, isToServer) -> {
+                final DataHeaderFlyweight header = new DataHeaderFlyweight(new UnsafeBuffer(datagram));
+                if (!isToServer || header.headerType() == HeaderFlyweight.HDR_TYPE_SETUP) {
+                    line.send(datagram, isToServer);
+                } else if (header.termId() == 1) {
+                    line.relay(line::send);
+                } else if (header.termOffset() < lostOffset) {
+                    line.send(datagram, true);
+                }
+            });
+            final FrameSubscription subscription = stream.subscribe("aeron:udp?endpoint=127.0.0.1:" + port);
+            final FramePublication publication = stream.plane.addPublication(
+                    "aeron:udp?endpoint=127.0.0.1:" + line.port() + "|mtu=" + SealedFrameLayout.STRIDE
+                            + "|init-term-id=0|term-id=0|term-offset=" + firstOffset,
+                    stream.streamId);
+            final List<Long> received = new ArrayList<>();
+            final FrameHandler handler = new FrameHandler() {
+                @Override
+                public void onFrame(final FrameView frame, final ReceiptFlyweight receipt, final long position) {
+                    received.add(frame.buffer().getLong(0));
+                }
+
+                @Override
+                public void onRejected(final long position, final RejectReason reason) {
+                    throw new AssertionError("at " + position + ": " + reason);
+                }
+            };
+            final Agent carrier = Turns.of(line::carry);
+            Turns.until(subscription::isConnected, carrier);
+            final List<Long> sent =
+                    LongStream.rangeClosed(0, windowCount).boxed().toList(); // the last is in the next term
+            final UnsafeBuffer value = new UnsafeBuffer(new byte[Long.BYTES]);
+            for (final long number : sent) {
+                value.putLong(0, number);
+                Turns.until(() -> publication.offer(value, 0, Long.BYTES) > 0, carrier);
+            }
+            Turns.until(
+                    () -> received.contains(sent.getLast()), carrier, Turns.of(() -> subscription.poll(handler, 16)));
+            assertEquals(sent, received);
         }
     }
 
