@@ -442,8 +442,8 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     }
 
     /**
-     * Also requests the rest of the window, if a heartbeat was beyond it. Aeron ignores such a heartbeat, so it finds no gap if the last
-     * datagrams before a padding are lost. The stream would then end after a timeout, and begin again without their frames.
+     * Sends a status message. If a heartbeat was beyond the window, requests the rest of the window. Aeron ignores such a heartbeat, so it
+     * finds no gap if the last datagrams before a padding are lost. The stream would then time out, and begin again without their frames.
      */
     @Override
     public void sendStatusMessage(

@@ -185,12 +185,12 @@ final class ImageGuard {
     }
 
     /**
-     * Finds the part of a window that follows the received data, if {@link #onSenderAhead} was called since the last call.
+     * Finds the part of a window that follows the received data. Returns it only once after {@link #onSenderAhead}.
      *
      * @param termId       of the beginning of the window.
      * @param termOffset   of the beginning of the window.
      * @param windowLength bytes.
-     * @param missing      receives the term, offset and length of the part. It ends with its term at the latest.
+     * @param missing      receives the term, offset and length of the part. It does not cross the end of a term.
      * @return whether there is such a part.
      */
     boolean takeMissingEnd(final int termId, final int termOffset, final int windowLength, final NakFlyweight missing) {

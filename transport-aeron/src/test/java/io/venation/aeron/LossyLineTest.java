@@ -144,7 +144,7 @@ final class LossyLineTest {
         final int windowCount = TestStream.TERM_LENGTH / 2 / SealedFrameLayout.STRIDE;
         final int firstOffset = windowCount * SealedFrameLayout.STRIDE;
         final int port = FreePort.find();
-        try (TestStream stream = new TestStream();
+        try (TestStream stream = new TestStream(new PlaneContext().windowLength(TestStream.TERM_LENGTH / 2));
                 RelayedLine line = new RelayedLine(port)) {
             final int lostOffset = firstOffset + arrivingCount * SealedFrameLayout.STRIDE;
             line.relay((datagram, isToServer) -> {
