@@ -44,6 +44,7 @@ final class PacedFlow extends UnicastFlowControl {
     private int termBits;
     private int initialTermId;
     private long windowEnd;
+    private long sentPosition;
     private long arrivedPosition;
     /** Bytes of new data that {@link ZeroTail} has omitted. They do not count for the window, because they are not on the line. */
     private long omittedBytes;
@@ -156,6 +157,21 @@ final class PacedFlow extends UnicastFlowControl {
         }
     }
 
+    /**
+     * Moves the beginning of a reported window forward, if a padding has taken the sender more than half a term ahead of it. Aeron would
+     * reject the message, and disconnect the stream while the subscriber pauses. The end of the window stays.
+     */
+    void trimWindow(final StatusMessageFlyweight message) {
+        final int termMask = (1 << termBits) - 1;
+        final long lowest = sentPosition - (1 << termBits - 1);
+        final long excess = lowest - position(message.consumptionTermId(), message.consumptionTermOffset());
+        if ((sentPosition & termMask) == 0 && excess > 0 && excess <= message.receiverWindowLength()) {
+            message.consumptionTermId(initialTermId + (int) (lowest >> termBits))
+                    .consumptionTermOffset((int) lowest & termMask)
+                    .receiverWindowLength(message.receiverWindowLength() - (int) excess);
+        }
+    }
+
     @Override
     public long onStatusMessage(
             final StatusMessageFlyweight message,
@@ -172,6 +188,7 @@ final class PacedFlow extends UnicastFlowControl {
     @Override
     public long onIdle(
             final long nowNs, final long senderLimit, final long senderPosition, final boolean isEndOfStream) {
+        sentPosition = senderPosition;
         if (peer != null) {
             endpoint.sendSetups();
         }

@@ -266,9 +266,10 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
             final int length,
             final InetSocketAddress source,
             final DriverConductorProxy conductorProxy) {
-        if (length >= LineReport.END) {
-            final PacedFlow flow = flows.get(Hashing.compoundKey(message.streamId(), message.sessionId()));
-            if (flow != null) {
+        final PacedFlow flow = flows.get(Hashing.compoundKey(message.streamId(), message.sessionId()));
+        if (flow != null) {
+            flow.trimWindow(message);
+            if (length >= LineReport.END) {
                 if (batch == null) {
                     batch = new DatagramBatch(sendDatagramChannel, super::send);
                 }

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.Publication;
 import io.aeron.Subscription;
+import io.aeron.driver.status.SystemCounterDescriptor;
 import io.venation.frame.LatticeFrame;
+import io.venation.frame.SealedFrameLayout;
 import io.venation.transfer.Turns;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.CountersReader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -352,6 +355,35 @@ final class FramePublicationTest {
         assertEquals("the batch is open on another publication: count=2", message(() -> other.tryClaim(batch, 1)));
         assertTrue(batch.commit() > 0);
         assertEquals(1, publication.nextSequence());
+    }
+
+    /**
+     * The window ends inside the padding of a term, so the sender is more than half a term ahead of the subscriber. If Aeron rejected the
+     * status messages for that reason, the publication would disconnect after some seconds. Its close would then not wait for the subscriber.
+     */
+    @Test
+    void shouldStayConnectedToASubscriberThatPausesBeforeAPadding() throws Exception {
+        stream.close();
+        stream = new TestStream(new PlaneContext().windowLength(TestStream.TERM_LENGTH / 2));
+        final int windowCount = TestStream.TERM_LENGTH / 2 / SealedFrameLayout.STRIDE;
+        final String channel = "aeron:udp?endpoint=127.0.0.1:" + FreePort.find();
+        subscription = stream.subscribe(channel);
+        publication = stream.publish(
+                channel + "|init-term-id=0|term-id=0|term-offset=" + windowCount * SealedFrameLayout.STRIDE);
+        final NumberedSender sender = new NumberedSender(publication);
+        Turns.until(() -> sender.next > windowCount, Turns.of(() -> sender.send(1))); // the last is in the next term
+
+        final CountersReader counters = stream.plane.aeron().countersReader();
+        Turns.until(
+                () -> counters.getCounterValue(SystemCounterDescriptor.FLOW_CONTROL_OVER_RUNS.id()) > 0); // a heartbeat
+        final long rejectedCount = counters.getCounterValue(SystemCounterDescriptor.STATUS_MESSAGES_REJECTED.id());
+        final long receivedCount = counters.getCounterValue(SystemCounterDescriptor.STATUS_MESSAGES_RECEIVED.id());
+        Turns.until(() ->
+                counters.getCounterValue(SystemCounterDescriptor.STATUS_MESSAGES_RECEIVED.id()) > receivedCount + 1);
+        assertEquals(rejectedCount, counters.getCounterValue(SystemCounterDescriptor.STATUS_MESSAGES_REJECTED.id()));
+
+        publication.close();
+        Turns.until(() -> recorder.events.size() == sender.next, Turns.of(() -> subscription.poll(recorder.each, 16)));
     }
 
     /** The driver connects a publication before it opens a window for it. */
