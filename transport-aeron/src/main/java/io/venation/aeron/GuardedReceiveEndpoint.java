@@ -431,8 +431,12 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             return transmit(message, source);
         }
         status.wrap(message);
+        // An image that has ended gets no report. It would give its old position to the next image of the same session.
         final ImageGuard image = status.headerType() == HeaderFlyweight.HDR_TYPE_SM
-                        && (status.flags() & StatusMessageFlyweight.SEND_SETUP_FLAG) == 0
+                        && (status.flags()
+                                        & (StatusMessageFlyweight.SEND_SETUP_FLAG
+                                                | StatusMessageFlyweight.END_OF_STREAM_FLAG))
+                                == 0
                 ? images.get(Hashing.compoundKey(status.streamId(), status.sessionId()))
                 : null;
         if (image == null || image.line() == null) {
