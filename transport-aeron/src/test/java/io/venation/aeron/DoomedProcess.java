@@ -16,6 +16,11 @@ final class DoomedProcess {
     /** Number of frames that are committed before the point. */
     static final int COMMITTED_BEFORE = 2;
 
+    /** The progress file contains the number of frames, and then the id of the Aeron client. */
+    static final int CLIENT_ID_OFFSET = Long.BYTES;
+
+    static final int PROGRESS_LENGTH = 2 * Long.BYTES;
+
     private DoomedProcess() {}
 
     /** The point at which the process is killed. */
@@ -54,6 +59,7 @@ final class DoomedProcess {
                 .requiresContinuity(true)
                 .sealWorkers(workerCount)
                 .verifyWorkers(workerCount));
+        progress.putLongRelease(CLIENT_ID_OFFSET, plane.aeron().clientId());
         final int streamId = Integer.parseInt(arguments[2]);
         if (point.isOfPublisher()) {
             final FramePublication publication = plane.addPublication(arguments[1], streamId);

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.venation.aeron.DoomedProcess.Point;
 import io.venation.cli.Forked;
 import io.venation.transfer.Turns;
@@ -33,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * publisher dies, its committed frames must arrive, its Aeron session must end, and a new one must work. If a
  * subscriber dies, other subscribers must lose no frame, and the publisher may wait only until the driver's timeout.
  *
- * <p>Processes die in parallel, each on its own stream, because the driver takes seconds to detect a death. {@code
+ * <p>Processes die in parallel, each on its own stream, because each takes seconds to start. {@code
  * venation.kills} is the number of processes that die at random times.
  */
 final class ProcessDeathTest {
@@ -70,7 +69,7 @@ final class ProcessDeathTest {
             channel = transport.equals("ipc") ? "aeron:ipc" : "aeron:udp?endpoint=127.0.0.1:" + FreePort.find();
             subscription = plane.addSubscription(channel, streamId);
             final Path file = folder.resolve("progress-" + streamId);
-            progress = new UnsafeBuffer(IoUtil.mapNewFile(file.toFile(), Long.BYTES));
+            progress = new UnsafeBuffer(IoUtil.mapNewFile(file.toFile(), DoomedProcess.PROGRESS_LENGTH));
             process = new ProcessBuilder(Forked.java(
                             "-XX:TieredStopAtLevel=1",
                             "-Xmx64m",
@@ -125,6 +124,10 @@ final class ProcessDeathTest {
             process.destroyForcibly().onExit().join();
         }
 
+        final void expire() {
+            DeadClients.expire(driver, plane, progress.getLongVolatile(DoomedProcess.CLIENT_ID_OFFSET));
+        }
+
         @Override
         public String toString() {
             return point + " on " + channel + ", stream " + streamId + ": " + reader.count + " frames read, progress "
@@ -136,6 +139,7 @@ final class ProcessDeathTest {
         private final int limit;
         private NumberedSender renewed;
         private int quietTurns;
+        private boolean mustExpire;
 
         DoomedPublisher(final Point point, final String transport, final int limit, final int workerCount)
                 throws Exception {
@@ -146,12 +150,17 @@ final class ProcessDeathTest {
         @Override
         void turn() {
             quietTurns = subscription.poll(reader, 64) == 0 ? quietTurns + 1 : 0;
+            if (mustExpire && isDrained()) {
+                mustExpire = false;
+                expire();
+            }
         }
 
         @Override
         void kill() {
             super.kill();
             quietTurns = 0;
+            mustExpire = true;
         }
 
         /** A poll that reaches the padding at the end of a term returns 0, although the next poll finds frames. */
@@ -215,6 +224,7 @@ final class ProcessDeathTest {
         @Override
         void kill() {
             super.kill();
+            expire();
             target = sender.next + FRAMES_AFTERWARDS;
         }
 
@@ -238,15 +248,8 @@ final class ProcessDeathTest {
 
     @BeforeEach
     void launch() {
-        driver = MediaDriver.launch(new MediaDriver.Context()
-                .aeronDirectoryName(folder.resolve("driver").toString())
-                .threadingMode(ThreadingMode.SHARED)
-                .dirDeleteOnShutdown(true)
-                .timerIntervalNs(TimeUnit.MILLISECONDS.toNanos(10))
-                .clientLivenessTimeoutNs(TimeUnit.MILLISECONDS.toNanos(3_000))
-                .imageLivenessTimeoutNs(TimeUnit.MILLISECONDS.toNanos(5_000))
-                .publicationLingerTimeoutNs(TimeUnit.MILLISECONDS.toNanos(50))
-                .publicationUnblockTimeoutNs(TimeUnit.MILLISECONDS.toNanos(3_100)));
+        driver = MediaDriver.launch(DeadClients.driverContext(folder.resolve("driver"))
+                .imageLivenessTimeoutNs(TimeUnit.SECONDS.toNanos(5)));
         plane = LatticePlane.connect(new PlaneContext()
                 .aeronDirectoryName(driver.aeronDirectoryName())
                 .termLength(TestStream.TERM_LENGTH)

@@ -4,14 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ThreadingMode;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Suite;
 import io.venation.seal.FrameSealer;
 import io.venation.transfer.Turns;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.Agent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,14 +41,7 @@ final class PublisherDeathTest {
 
     @BeforeEach
     void launch() {
-        driver = MediaDriver.launch(new MediaDriver.Context()
-                .aeronDirectoryName(folder.resolve("driver").toString())
-                .threadingMode(ThreadingMode.SHARED)
-                .dirDeleteOnShutdown(true)
-                .timerIntervalNs(TimeUnit.MILLISECONDS.toNanos(10))
-                .clientLivenessTimeoutNs(TimeUnit.MILLISECONDS.toNanos(1_000))
-                .publicationLingerTimeoutNs(TimeUnit.MILLISECONDS.toNanos(50))
-                .publicationUnblockTimeoutNs(TimeUnit.MILLISECONDS.toNanos(1_100)));
+        driver = MediaDriver.launch(DeadClients.driverContext(folder.resolve("driver")));
         reading = LatticePlane.connect(new PlaneContext()
                 .aeronDirectoryName(driver.aeronDirectoryName())
                 .termLength(TestStream.TERM_LENGTH)
@@ -109,13 +101,13 @@ final class PublisherDeathTest {
                     batch.commit();
                 }
             }
-            // the client is not invoked any more
             final int count = point == Point.COMMITTED ? 2 + openCount : 2;
-            final boolean isEnding = point == Point.COMMITTED || openCount == 1;
-            Turns.until(() -> {
-                subscription.poll(recorder.each, 100);
-                return recorder.events.size() >= count && !(isEnding && subscription.isConnected());
-            });
+            final Agent reader = Turns.of(() -> subscription.poll(recorder.each, 100));
+            Turns.until(() -> recorder.events.size() >= count, reader);
+            DeadClients.expire(driver, reading, mortal.clientId()); // it is not invoked any more
+            if (point == Point.COMMITTED || openCount == 1) {
+                Turns.until(() -> !subscription.isConnected(), reader);
+            }
             final List<String> received = recorder.take();
             assertEquals(count, received.size());
             assertEquals("frame " + (count - 1), received.getLast());
