@@ -40,6 +40,7 @@ import io.venation.tree.TreeWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -427,16 +428,29 @@ final class NetworkStoreTest {
         }
     }
 
-    /** The recovered map has a much higher version, and no node accepts puts with an older one. */
+    /**
+     * The recovery ends an open upload, because a lost sweep can have freed its frames. The recovered map has a much higher version, and no
+     * node accepts puts with an older one.
+     */
     @Test
     void shouldStoreFilesAfterARecoveryOfTheLedger() throws Exception {
         final VenationNode first = launch(1, null);
         final VenationNode second = launch(2, first.invite(TimeUnit.HOURS.toMillis(1)));
         awaitHolders(second, 2);
         final Digest root = put(second, contents);
-        assertTrue(first.ledger().recover(List.of(first.id())));
-        await(second, shard -> shard.since() > Integer.MAX_VALUE);
         contents[0]++;
+        try (DistributedCAM cam = second.cam()) {
+            final ObjectWriter writer = new ObjectWriter(cam);
+            writer.write(contents, 0, contents.length);
+            final Digest unfinished = writer.finish();
+            cam.force();
+            assertTrue(first.ledger().recover(List.of(first.id())));
+            await(second, shard -> shard.since() > Integer.MAX_VALUE);
+            final String problem = assertThrows(UncheckedIOException.class, () -> pin(cam, unfinished))
+                    .getMessage();
+            assertTrue(problem.endsWith("or the ledger was recovered. Put the files again"), problem);
+            assertEquals(Set.of(root), cam.roots().keySet());
+        }
         final Digest changed = put(second, contents);
         assertArrayEquals(contents, read(first, changed));
         contents[0]--;
