@@ -145,12 +145,12 @@ final class PeerFrames implements FrameSource {
         waiting.clear();
         waiting.addAll(wanted);
         asked = node;
+        final long startNs = System.nanoTime();
         output.accept(
                 node,
                 Requests.encodeCluster((to, header) -> new GetFramesEncoder()
                         .wrapAndApplyHeader(to, 0, header)
                         .putDigests(digests, 0, digests.length)));
-        final long startNs = System.nanoTime();
         long deadlineNs = startNs + SILENCE_NS;
         while (!waiting.isEmpty()) {
             final Answer answer = next(Math.min(SILENCE_NS, deadlineNs - System.nanoTime()));

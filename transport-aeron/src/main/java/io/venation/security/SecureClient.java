@@ -321,9 +321,9 @@ public final class SecureClient implements AutoCloseable {
 
     /** Checks the socket and the last connection until the client is closed. */
     private void watch() {
-        long checkedNs = clock.nanoTime();
+        long startNs = clock.nanoTime();
+        long checkedNs = startNs - CHECK_INTERVAL_NS; // the connection can be older than this thread
         Socket checked = null;
-        long startNs = checkedNs;
         while (!isClosed) {
             LockSupport.parkNanos(isConnected ? CHECK_INTERVAL_NS : INTERVAL_NS); // an idle node has many connections
             final long nowNs = clock.nanoTime();
