@@ -39,7 +39,7 @@ final class ReadmeTest {
         final List<String> script = new ArrayList<>(List.of("set -eu"));
         for (final String command : commands) {
             // other test runs may use /tmp and the port at the same time
-            script.add(command.replace("/tmp/", directory + "/tmp/").replace("40912", "40913"));
+            script.add(command.replace("/tmp/", directory + "/tmp/").replace("40912", "19812"));
             if (command.endsWith("&")) {
                 script.add("trap 'kill %1 2>/dev/null || :' EXIT");
             }

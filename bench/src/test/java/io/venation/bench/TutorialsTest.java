@@ -32,8 +32,8 @@ final class TutorialsTest {
     /** Other tests use the ports of the pages at the same time, and the benchmarks need not be exact. */
     private static final Map<String, String> REPLACEMENTS = Map.of(
             "/opt/venation-0.1.0/lib", LIB.toString(),
-            ":409", ":249",
-            "--page 409", "--page 249",
+            ":409", ":199",
+            "--page 409", "--page 199",
             "--out before", "--out before --jvms 2 --rounds 1 --millis 2",
             "--out after", "--out after --jvms 1 --rounds 1 --millis 2 --also 'work --rounds 1 --millis 1'",
             "tune ipc", "tune ipc --seconds 1");

@@ -33,9 +33,8 @@ final class DeadClients {
      * the subscriber has reached it before this call.
      */
     static void expire(final MediaDriver driver, final LatticePlane living, final long clientId) {
-        living.aeron()
-                .addCounter(COUNTER_TYPE_ID, "turn")
-                .close(); // the driver reads the subscriber's position in the same turn
+        // Wait for one turn of the driver, so that it reads the subscriber's position.
+        living.aeron().addCounter(COUNTER_TYPE_ID, "turn").close();
         final CountersManager counters = driver.context().countersManager();
         final int id = HeartbeatTimestamp.findCounterIdByRegistrationId(
                 counters, HeartbeatTimestamp.HEARTBEAT_TYPE_ID, clientId);

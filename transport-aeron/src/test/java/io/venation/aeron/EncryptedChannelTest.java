@@ -292,7 +292,7 @@ final class EncryptedChannelTest {
                 (buffer, offset, length, header) -> assertEquals(counts[1]++, buffer.getLong(offset));
         Turns.until(() -> {
             stream.line.carry();
-            final boolean isDone = keyIndex[0] >= 4 && keyIndex[1] >= 4;
+            final boolean isDone = keyIndex[0] >= 4 && keyIndex[1] >= 4 && counts[0] > 1_000;
             message.putLong(0, counts[0]);
             while (!isDone && stream.publication.offer(message) > 0) {
                 message.putLong(0, ++counts[0]);
@@ -301,7 +301,6 @@ final class EncryptedChannelTest {
             return isDone && counts[0] == counts[1];
         });
         assertEquals(0, refusedCount());
-        assertTrue(counts[0] > 1_000, "messages: " + counts[0]);
     }
 
     /** A handshake each day, or after a lost connection, gives running streams new keys. */

@@ -3,6 +3,7 @@ package io.venation.aeron;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.util.ArrayList;
@@ -11,13 +12,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.agrona.CloseHelper;
 
 /**
- * Reserves UDP ports on the loopback address. The ports are below those that the system gives to sockets without a port.
+ * Reserves UDP ports on the loopback address. The ports are below the ephemeral ports, and below those of {@code ReservedPorts} and the tutorials.
  * This process keeps the TCP port with the same number until it ends, so that no other test process gets the number.
  * A server can still listen at the TCP port.
  */
 public final class FreePort {
-    private static final int FIRST = 20_000;
-    private static final int COUNT = 12_000;
+    private static final int FIRST = 10_000;
+    private static final int COUNT = 9_000;
     private static final List<Socket> RESERVATIONS = new ArrayList<>();
 
     private FreePort() {}
@@ -34,9 +35,10 @@ public final class FreePort {
             final List<Socket> reserved = new ArrayList<>();
             try {
                 for (int port = first; port < first + portCount; port++) {
-                    try (DatagramSocket probe = new DatagramSocket(port, InetAddress.getLoopbackAddress())) {
-                        reserved.add(reserve(probe.getLocalSocketAddress()));
-                    }
+                    final SocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+                    reserved.add(reserve(address));
+                    // Probe only after the reservation, because a probe would disturb another owner.
+                    new DatagramSocket(address).close();
                 }
                 RESERVATIONS.addAll(reserved);
                 return first;

@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -44,10 +45,13 @@ final class LatticePlaneTest {
     @TempDir
     private Path folder;
 
+    /** Properties from Maven, such as venation.kills. Later test classes read them. */
+    private final Set<String> givenProperties = System.getProperties().stringPropertyNames();
+
     @AfterEach
     void clear() {
         System.getProperties().stringPropertyNames().stream()
-                .filter(name -> name.startsWith("venation.") && !name.equals("venation.root"))
+                .filter(name -> name.startsWith("venation.") && !givenProperties.contains(name))
                 .forEach(System::clearProperty);
     }
 

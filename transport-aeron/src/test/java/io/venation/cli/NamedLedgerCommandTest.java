@@ -29,6 +29,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
@@ -70,7 +71,7 @@ final class NamedLedgerCommandTest {
                         .invitation(
                                 nodes.isEmpty() || Files.exists(path)
                                         ? null
-                                        : nodes.getFirst().invite(60_000))
+                                        : nodes.getFirst().invite(TimeUnit.HOURS.toMillis(1)))
                         .ledger()
                         .onError(errors::add)));
         return nodes.getLast();

@@ -91,6 +91,7 @@ final class NodeCommandTest {
         assertEquals(0, told.exitCode(), told::toString);
         assertTrue(told.out().startsWith("delivered to 2 of 2 nodes in "), told::toString);
         for (final Forked process : List.of(a, b)) {
+            process.waitFor(() -> process.out().endsWith("\n")); // another thread prints the line
             assertEquals("a text", JSON.std.mapFrom(process.out()).get("text"));
         }
         assertEquals(
@@ -209,7 +210,6 @@ final class NodeCommandTest {
     @Test
     void shouldStopACopyOfANode() throws Exception {
         startBoth();
-        b.waitFor(() -> Files.exists(folder.resolve("b/overlay")));
         copy(folder.resolve("b"), folder.resolve("copy"));
         final String address = "127.0.0.1:" + FreePort.find();
         for (int i = 0; i < 2; i++) { // a service manager starts it again
@@ -225,11 +225,15 @@ final class NodeCommandTest {
         b.waitFor(() -> aliveCount("a") == 2 && aliveCount("b") == 2);
     }
 
+    /** Omits the files that a running node is about to rename. */
     private static void copy(final Path source, final Path target) throws IOException {
-        try (Stream<Path> files = Files.walk(source)) {
-            for (final Path file : (Iterable<Path>) files::iterator) {
-                Files.copy(
-                        file, target.resolve(source.relativize(file).toString()), StandardCopyOption.COPY_ATTRIBUTES);
+        Files.copy(source, target, StandardCopyOption.COPY_ATTRIBUTES);
+        if (Files.isDirectory(source)) {
+            try (Stream<Path> files = Files.list(source)) {
+                for (final Path file :
+                        files.filter(each -> !each.toString().endsWith(".new")).toList()) {
+                    copy(file, target.resolve(file.getFileName()));
+                }
             }
         }
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
+import io.venation.frame.LatticeFrame;
 import io.venation.transfer.TestTree;
 import io.venation.transfer.TreeComparison;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.agrona.IoUtil;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -225,13 +227,18 @@ final class ObjectTransferProcessTest {
         new TestTree(245).fill(source, length);
         final int port = FreePort.find();
         final String to = "127.0.0.1:" + port;
-        try (Forked receive = receive(port, "--store", store.toString());
-                Forked send =
-                        Forked.start(List.of(), Map.of(), "send", source.toString(), "--to", to, "--patience", "0s")) {
-            receive.waitFor(() -> StoreFrames.count(store) > 0);
-            receive.process().destroyForcibly().waitFor();
-            assertFailure(send.outcome(), "is gone");
-        }
+        CommandRun interrupted;
+        do { // until a receiver is killed before the end
+            IoUtil.delete(store.toFile(), true);
+            try (Forked receive = receive(port, "--store", store.toString());
+                    Forked send = Forked.start(
+                            List.of(), Map.of(), "send", source.toString(), "--to", to, "--patience", "0s")) {
+                receive.waitFor(() -> StoreFrames.count(store) > 0);
+                receive.process().destroyForcibly().waitFor();
+                interrupted = send.outcome();
+            }
+        } while (StoreFrames.count(store) >= length / LatticeFrame.LENGTH);
+        assertFailure(interrupted, "is gone");
         final CommandRun stat = CommandRun.of("store", "stat", "--store", store.toString(), "--json");
         assertEquals(0, stat.exitCode(), stat.err());
         final int there = (int) JSON.std.mapFrom(stat.out()).get("frames");

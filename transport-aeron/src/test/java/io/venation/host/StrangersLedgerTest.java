@@ -71,14 +71,14 @@ final class StrangersLedgerTest {
     /** Starts four nodes, and waits until they keep the ledger. Returns the port of the last one. */
     private int launchFour(final boolean lastLies) throws Exception {
         final VenationNode first = launch("a", FreePort.find(PORT_COUNT), null);
-        launch("b", FreePort.find(PORT_COUNT), first.invite(1_000));
-        launch("c", FreePort.find(PORT_COUNT), first.invite(1_000));
+        launch("b", FreePort.find(PORT_COUNT), first.invite(TimeUnit.HOURS.toMillis(1)));
+        launch("c", FreePort.find(PORT_COUNT), first.invite(TimeUnit.HOURS.toMillis(1)));
         final int port = FreePort.find(PORT_COUNT);
         if (lastLies) {
             System.setProperty(LIE, folder.toString()); // exists
         }
         try {
-            launch("d", port, first.invite(1_000));
+            launch("d", port, first.invite(TimeUnit.HOURS.toMillis(1)));
         } finally {
             System.clearProperty(LIE);
         }
@@ -138,8 +138,9 @@ final class StrangersLedgerTest {
     @Test
     void shouldRefuseAStore() throws Exception {
         final VenationNode strangers = launch("a", FreePort.find(PORT_COUNT), null);
-        final NodeContext withStore =
-                context("b", FreePort.find(PORT_COUNT), strangers.invite(1_000)).store();
+        final NodeContext withStore = context(
+                        "b", FreePort.find(PORT_COUNT), strangers.invite(TimeUnit.HOURS.toMillis(1)))
+                .store();
         assertTrue(assertThrows(IOException.class, () -> VenationNode.launch(withStore))
                 .getMessage()
                 .contains("Start the node without --store"));
@@ -147,7 +148,7 @@ final class StrangersLedgerTest {
                 .ledgerTrust(Epoch.Trust.MEMBERS)
                 .store());
         nodes.add(store);
-        final Invitation invitation = store.invite(1_000);
+        final Invitation invitation = store.invite(TimeUnit.HOURS.toMillis(1));
         assertTrue(assertThrows(IOException.class, () -> launch("d", FreePort.find(PORT_COUNT), invitation))
                 .getMessage()
                 .contains("Start the node without --trust nobody"));
@@ -182,7 +183,7 @@ final class StrangersLedgerTest {
         assertTrue(refusal.getMessage().contains("has lost its votes"), refusal.getMessage());
 
         new KeyDirectory(NodeDirectory.keysIn(folder.resolve("d")), new char[0]).rotate();
-        put(launch("d", port, nodes.getFirst().invite(1_000)), "two");
+        put(launch("d", port, nodes.getFirst().invite(TimeUnit.HOURS.toMillis(1))), "two");
     }
 
     /** The fifth node replaces the liar, and has the proof too. */
@@ -201,7 +202,7 @@ final class StrangersLedgerTest {
         final Evidence evidence = Evidence.parse(Files.readAllBytes(Path.of(lie.substring(lie.indexOf(", ") + 2))));
         assertTrue(evidence.isValid(Certificate::isValid));
         assertEquals(liar, evidence.liar());
-        final VenationNode fifth = launch("e", FreePort.find(PORT_COUNT), honest.invite(1_000));
+        final VenationNode fifth = launch("e", FreePort.find(PORT_COUNT), honest.invite(TimeUnit.HOURS.toMillis(1)));
         while (!fifth.ledger().epoch().members().contains(fifth.id().digest())
                 || fifth.ledger().lies().isEmpty()) {
             Thread.sleep(5);

@@ -145,6 +145,11 @@ class PeerFollowTest {
     void shouldComeToTheSameWhileTheWriterGoesOn() throws Exception {
         try (StoreClient peer = serve.peer();
                 StoreFollower follower = follow(peer)) {
+            final Digest first = pin(-1, 1_000); // a slow follower can skip all other roots that the writer unpins
+            assertComesToTheSame(follower);
+            final long firstPins = follower.result().pins();
+            unpin(first);
+            source.releaseWriter();
             final FutureTask<Void> writer = new FutureTask<>(
                     () -> {
                         for (int i = 0; i < 600; i++) {
@@ -159,7 +164,9 @@ class PeerFollowTest {
             thread.join();
             writer.get();
             assertComesToTheSame(follower);
-            assertTrue(follower.result().pins() > 0 && follower.result().unpins() > 0, follower.result()::toString);
+            assertTrue(
+                    follower.result().pins() > firstPins && follower.result().unpins() > 0,
+                    follower.result()::toString);
         }
         assertEquals(List.of(), heard);
     }

@@ -41,8 +41,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class KilledSenderTest {
     private static final Protocol PROTOCOL = new Protocol(
             PositionRequestEncoder.SCHEMA_ID, 1, 1, Protocol.Frames.TO_SERVER, "client", "server", "serve");
-    /** Aeron's timeout is twice as long. */
-    private static final long DRIVER_SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
+    /** Longer than the one second that the driver's clock advances during a pause. Aeron's timeout is twice as long. */
+    private static final long DRIVER_SILENCE_NS = TimeUnit.SECONDS.toNanos(2);
     /** By the clock of the test. */
     private static final long SESSION_SILENCE_NS = TimeUnit.MINUTES.toNanos(1);
 
