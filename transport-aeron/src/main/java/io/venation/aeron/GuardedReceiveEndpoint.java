@@ -431,7 +431,8 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             return transmit(message, source);
         }
         status.wrap(message);
-        // An image that has ended gets no report. It would give its old position to the next image of the same session.
+        // The status of an ended image gets no report. Otherwise the next image of the same session would begin at the
+        // old position.
         final ImageGuard image = status.headerType() == HeaderFlyweight.HDR_TYPE_SM
                         && (status.flags()
                                         & (StatusMessageFlyweight.SEND_SETUP_FLAG
@@ -460,7 +461,9 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             final short flags) {
         super.sendStatusMessage(connections, sessionId, streamId, termId, termOffset, windowLength, flags);
         final ImageGuard image = images.get(Hashing.compoundKey(streamId, sessionId));
-        if (image != null && image.takeMissingEnd(termId, termOffset, windowLength, missing)) {
+        if (image != null
+                && (flags & StatusMessageFlyweight.END_OF_STREAM_FLAG) == 0
+                && image.takeMissingEnd(termId, termOffset, windowLength, missing)) {
             sendNakMessage(connections, sessionId, streamId, missing.termId(), missing.termOffset(), missing.length());
         }
     }

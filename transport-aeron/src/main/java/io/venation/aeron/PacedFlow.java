@@ -16,8 +16,7 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.status.CountersManager;
 
 /**
- * Sends one stream at the rate of its line, repairs first. Until the receiver sends a {@link LineReport}, it does what
- * Aeron does.
+ * Sends one stream at the rate of its line, repairs first. Pacing begins with the first {@link LineReport}.
  *
  * <p>One thread: the driver's sender.
  */
