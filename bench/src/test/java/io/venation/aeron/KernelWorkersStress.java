@@ -190,12 +190,12 @@ public final class KernelWorkersStress {
 
         private int doneCount() {
             int count = 0;
-            final II_Result seen = new II_Result();
             for (final CopyTask task : tasks) {
-                task.reportTo(seen);
-                count += task.isDone() ? 1 : 0;
+                if (task.isDone()) { // only one reading, because the task can finish between two
+                    count += task.output[task.output.length - 1] == 7 ? 1 : 9;
+                }
             }
-            return count == 0 || seen.r2 == 7 ? count : 9;
+            return count;
         }
 
         @Actor
