@@ -5,8 +5,11 @@ import io.venation.receipt.Digest;
 import io.venation.snapshot.Snapshots;
 import java.io.IOException;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.bouncycastle.util.encoders.Base32;
@@ -23,11 +26,15 @@ import org.bouncycastle.util.encoders.Base32;
  * <p>Browsers separate the pages of different hosts. So a page can read neither other sites nor the status of the node. For
  * pages under 127.0.0.1, the header {@code sandbox} has the same effect, and also disables scripts.
  *
- * <p>Any thread. Each thread that answers requests gets its own readers, which take about 700 kB.
+ * <p>Any thread.
  */
 final class Gateway {
+    /** Most requests at the same time. So slow downloads leave threads of the page for its status and metrics. */
+    static final int REQUEST_LIMIT = StatusPage.PAGE_THREADS / 2;
+
     private static final int NOT_FOUND = 404;
     private static final int BAD_GATEWAY = 502;
+    private static final int UNAVAILABLE = 503;
     private static final int DIGEST_LENGTH = 32;
 
     private static final Pattern NAME = Pattern.compile("[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?");
@@ -37,7 +44,13 @@ final class Gateway {
 
     private final Function<String, Digest> names;
     private final String store;
-    private final ThreadLocal<SiteReader> readers;
+    private final Function<Digest, byte[]> frames;
+    private final Semaphore requests = new Semaphore(REQUEST_LIMIT);
+    /**
+     * Each reader has about 700 kB of native memory, which only a garbage collection frees. So readers do not belong to the threads of
+     * the page, which end after a short pause.
+     */
+    private final Queue<SiteReader> idleReaders = new ConcurrentLinkedQueue<>();
 
     /**
      * Creates a gateway. Any thread may call the functions, several at the same time.
@@ -50,7 +63,7 @@ final class Gateway {
     Gateway(final Function<String, Digest> names, final Function<Digest, byte[]> frames, final String store) {
         this.names = names;
         this.store = store;
-        readers = ThreadLocal.withInitial(() -> new SiteReader(frames));
+        this.frames = frames;
     }
 
     /** Returns the DNS label of a digest: 52 characters of base32 (RFC 4648) in lower case. */
@@ -71,7 +84,7 @@ final class Gateway {
     /** Answers a request to {@code LABEL.localhost}. */
     void answerHost(final HttpExchange exchange, final String label) throws IOException {
         exchange.getResponseHeaders().set("Cross-Origin-Resource-Policy", "same-origin");
-        answer(exchange, () -> {
+        answer(exchange, reader -> {
             final Digest digest = digest(label);
             if (digest != null) {
                 return new Site(Snapshots.shortened(digest), digest, "", true, store);
@@ -80,7 +93,7 @@ final class Gateway {
             if (root == null) {
                 throw new ShortAnswer(NOT_FOUND, label + ": nothing is published under this name");
             }
-            return new Site(label, readers.get().object(root).root(), "", false, store);
+            return new Site(label, reader.object(root).root(), "", false, store);
         });
     }
 
@@ -96,15 +109,15 @@ final class Gateway {
         }
         final Digest root = Digest.parse(path.group(2));
         exchange.getResponseHeaders().set("Content-Security-Policy", "sandbox");
-        answer(exchange, () -> new Site(Snapshots.shortened(root), root, path.group(1), true, store));
+        answer(exchange, _ -> new Site(Snapshots.shortened(root), root, path.group(1), true, store));
         return true;
     }
 
-    private void answer(final HttpExchange exchange, final Supplier<Site> site) throws IOException {
+    private void answer(final HttpExchange exchange, final Function<SiteReader, Site> site) throws IOException {
         exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
         try (exchange) {
             try {
-                new SiteRequest(exchange, site.get(), readers.get()).answer();
+                read(exchange, site);
             } catch (final ShortAnswer e) {
                 e.send(exchange);
             } catch (final RuntimeException e) {
@@ -113,6 +126,23 @@ final class Gateway {
                 }
                 new ShortAnswer(BAD_GATEWAY, "This object cannot be read now: " + e.getMessage()).send(exchange);
             }
+        }
+    }
+
+    private void read(final HttpExchange exchange, final Function<SiteReader, Site> site) throws IOException {
+        if (!requests.tryAcquire()) {
+            throw new ShortAnswer(
+                    UNAVAILABLE, "This node is busy with " + REQUEST_LIMIT + " requests. Try again later");
+        }
+        try {
+            final SiteReader reader = Objects.requireNonNullElseGet(idleReaders.poll(), () -> new SiteReader(frames));
+            try {
+                new SiteRequest(exchange, site.apply(reader), reader).answer();
+            } finally {
+                idleReaders.add(reader);
+            }
+        } finally {
+            requests.release();
         }
     }
 }

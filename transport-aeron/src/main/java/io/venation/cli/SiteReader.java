@@ -15,7 +15,7 @@ import io.venation.store.VerifyingSource;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 
-/** Reads published objects, and verifies every frame. One thread. */
+/** Reads published objects, and verifies every frame. One thread at a time. */
 final class SiteReader {
     private static final int BLOCK_LENGTH = 16 * LatticeFrame.LENGTH;
 

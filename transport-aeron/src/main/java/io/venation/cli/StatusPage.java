@@ -44,7 +44,7 @@ public final class StatusPage implements AutoCloseable {
     private static final String TEXT = "text/plain; charset=utf-8";
 
     /** A browser opens at most 256 connections. A server closes a connection if all its threads are busy. */
-    private static final int PAGE_THREADS = 256;
+    static final int PAGE_THREADS = 256;
 
     private static final int METRICS_THREADS = 64;
     private static final int IDLE_SECONDS = 10;

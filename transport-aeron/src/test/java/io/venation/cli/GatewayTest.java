@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import com.sun.net.httpserver.HttpServer;
 import io.venation.aeron.FreePort;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
@@ -25,6 +26,9 @@ import io.venation.store.StoreReader;
 import io.venation.store.VerifyPolicy;
 import java.io.IOException;
 import java.lang.foreign.Arena;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,11 +39,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -232,7 +240,13 @@ final class GatewayTest {
 
     private static Response request(
             final String method, final String host, final String target, final String... headers) throws IOException {
-        try (Socket socket = new Socket("127.0.0.1", port)) {
+        return request(port, method, host, target, headers);
+    }
+
+    private static Response request(
+            final int serverPort, final String method, final String host, final String target, final String... headers)
+            throws IOException {
+        try (Socket socket = new Socket("127.0.0.1", serverPort)) {
             socket.setSoTimeout(30_000); // JUnit cannot interrupt a read
             final String lines = method + " " + target + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n"
                     + String.join(
@@ -562,6 +576,63 @@ final class GatewayTest {
                     .write(("TP/1.1\r\nHost: my-site.localhost:" + port + "\r\nConnection: close\r\n\r\n")
                             .getBytes(ISO_8859_1));
             assertStatus(200, response(slow.getInputStream().readAllBytes()));
+        }
+    }
+
+    /** Requests last long if their clients do not read, or if the ledger does not answer. */
+    @Test
+    void shouldShowTheStatusWhileTheGatewayIsFull() throws Exception {
+        final Semaphore begun = new Semaphore(0);
+        final CompletableFuture<Digest> name = new CompletableFuture<>();
+        final Function<String, Digest> names = _ -> {
+            begun.release();
+            return name.join();
+        };
+        final int ownPort = FreePort.find();
+        final Callable<Response> site = () -> request(ownPort, "GET", "my-site.localhost:" + ownPort, "/");
+        final StatusPage.Content content =
+                new StatusPage.Content("test", List.of(), Map::of, new Gateway(names, GatewayTest::frame, "store"));
+        try (StatusPage _ = StatusPage.open(ownPort, null, content);
+                ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
+            final List<Future<Response>> waiting = new ArrayList<>();
+            try {
+                while (waiting.size() < Gateway.REQUEST_LIMIT) {
+                    waiting.add(clients.submit(site));
+                    begun.acquire();
+                }
+                assertStatus(503, site.call());
+                assertStatus(200, request(ownPort, "GET", "localhost:" + ownPort, "/status"));
+            } finally {
+                name.complete(root);
+            }
+            for (final Future<Response> response : waiting) {
+                assertEquals("<h1>Home</h1>", response.get().text());
+            }
+            assertStatus(200, site.call());
+        }
+    }
+
+    /** The threads of a page end after a pause, and no garbage collection needs to follow. */
+    @Test
+    void shouldTakeNoNativeMemoryForANewThread() throws Exception {
+        final Gateway gateway = new Gateway(NAMES::get, GatewayTest::frame, "store");
+        final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0, "/", gateway::answerPath);
+        server.setExecutor(task ->
+                CompletableFuture.runAsync(task, Thread.ofPlatform()::start).join());
+        final BufferPoolMXBean direct = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .filter(pool -> pool.getName().equals("direct"))
+                .findFirst()
+                .orElseThrow();
+        server.start();
+        try {
+            final long usedBefore = direct.getMemoryUsed();
+            for (int i = 0; i < 50; i++) {
+                assertStatus(200, request(server.getAddress().getPort(), "GET", "localhost", "/" + root + "/"));
+                final long growth = direct.getMemoryUsed() - usedBefore;
+                assertTrue(growth < 8_000_000, "bytes after request " + i + ": " + growth);
+            }
+        } finally {
+            server.stop(0);
         }
     }
 
