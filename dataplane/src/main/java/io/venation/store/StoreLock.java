@@ -1,6 +1,7 @@
 package io.venation.store;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -12,7 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * Ensures that a store or a journal has one writer, with the operating system's lock on the file {@value #NAME}. The
@@ -34,7 +35,10 @@ public final class StoreLock implements AutoCloseable {
 
     private static final int TEXT_LIMIT = 1_024;
     private static final int ATTEMPT_COUNT = 10;
-    private static final long ATTEMPT_INTERVAL_NS = 5_000_000;
+    /** Attempts while only readers have the lock: at least 30 s. */
+    private static final int READER_ATTEMPT_COUNT = 6_000;
+
+    private static final long ATTEMPT_INTERVAL_MS = 5;
 
     private final Path directory;
     private final FileChannel channel;
@@ -49,7 +53,7 @@ public final class StoreLock implements AutoCloseable {
      *
      * @param directory of the store or journal.
      * @return the lock.
-     * @throws StoreException if another writer has it. The message identifies that writer.
+     * @throws StoreException if another writer has it, or if a reader holds it for 30 s. The message identifies the writer.
      * @throws IOException    if the file cannot be written.
      */
     public static StoreLock take(final Path directory) throws IOException {
@@ -67,9 +71,7 @@ public final class StoreLock implements AutoCloseable {
         try {
             channel =
                     StoreFiles.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-            if (!isTaken(channel)) {
-                throw new StoreException(path, "the directory is open for writing by " + text(channel));
-            }
+            lock(channel, path);
             final byte[] owner = owner().getBytes(StandardCharsets.UTF_8);
             // overwrite in place, because a full disk has no space for another block
             StoreFiles.write(channel, ByteBuffer.wrap(owner), 0);
@@ -84,15 +86,26 @@ public final class StoreLock implements AutoCloseable {
         }
     }
 
-    /** Tries several times, because a reader that checks for a writer holds a shared lock for an instant. */
-    private static boolean isTaken(final FileChannel channel) throws IOException {
-        for (int attempt = 0; attempt < ATTEMPT_COUNT; attempt++) {
-            if (channel.tryLock() != null) {
-                return true;
+    /** Tries several times, because a reader holds a shared lock while it checks for a writer. That reader can stall. */
+    private static void lock(final FileChannel channel, final Path path) throws IOException {
+        for (int attempt = 1; channel.tryLock() == null; attempt++) {
+            if (attempt >= ATTEMPT_COUNT) {
+                try (FileLock shared = channel.tryLock(0, Long.MAX_VALUE, true)) {
+                    if (shared == null) {
+                        throw new StoreException(path, "the directory is open for writing by " + text(channel));
+                    }
+                }
             }
-            LockSupport.parkNanos(ATTEMPT_INTERVAL_NS);
+            if (attempt == READER_ATTEMPT_COUNT) {
+                throw new StoreException(path, "a stopped reader has held this lock for 30 s. Find it: fuser " + path);
+            }
+            try {
+                HELD.wait(ATTEMPT_INTERVAL_MS); // other threads can use other stores meanwhile
+            } catch (final InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException(path + ": interrupted while waiting for the lock");
+            }
         }
-        return false;
     }
 
     /**
@@ -104,14 +117,19 @@ public final class StoreLock implements AutoCloseable {
      * @throws IOException if the file cannot be read.
      */
     public static boolean isHeld(final Path directory) throws IOException {
+        return !isFreeAnd(directory, () -> true);
+    }
+
+    /** Returns whether no writer has the lock, and a condition is true. No writer can begin while the condition is evaluated. */
+    static boolean isFreeAnd(final Path directory, final BooleanSupplier condition) throws IOException {
         final Path real = directory.toRealPath();
         synchronized (HELD) {
             if (HELD.contains(real)) {
-                return true;
+                return false;
             }
             try (FileChannel channel = StoreFiles.open(real.resolve(NAME), StandardOpenOption.READ);
                     FileLock lock = channel.tryLock(0, Long.MAX_VALUE, true)) {
-                return lock == null;
+                return lock != null && condition.getAsBoolean();
             }
         }
     }

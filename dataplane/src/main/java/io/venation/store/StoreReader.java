@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 
 /**
  * Reads a store that is closed, or that another thread or process writes to.
@@ -76,7 +77,9 @@ public final class StoreReader implements LocalView, FollowedStore, AutoCloseabl
         replay = new JournalReplay(directory, control);
         Optional<ReaderEntry> registered = Optional.empty();
         try {
-            if (control.state() == Control.OPEN && !StoreLock.isHeld(directory)) {
+            final BooleanSupplier isOpen = () -> control.state() == Control.OPEN;
+            // Check the state again under the lock, because the writer can close the store after the first check.
+            if (isOpen.getAsBoolean() && StoreLock.isFreeAnd(directory, isOpen)) {
                 throw StoreException.unrecovered(directory, "the last writer did not close this store");
             }
             registered = register(directory, control);

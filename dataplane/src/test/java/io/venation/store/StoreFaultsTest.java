@@ -10,11 +10,15 @@ import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
 import io.venation.graph.ReachableFrames;
 import io.venation.hashing.DigestAlgorithm;
+import io.venation.hashing.Kernels;
 import io.venation.hashing.R96Rule;
 import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -28,7 +32,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.agrona.CloseHelper;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -68,23 +75,84 @@ class StoreFaultsTest extends StoreFixture {
         open().close();
     }
 
+    /** Holds the lock of a store as a writer or as a reader, until its standard input ends. */
+    static final class LockHolder {
+        static Process start(final Path directory, final String role) throws IOException {
+            final Process child = KilledProcessTest.java(LockHolder.class, directory.toString(), role)
+                    .redirectInput(Redirect.PIPE)
+                    .redirectOutput(Redirect.PIPE)
+                    .start();
+            assertEquals("locked", child.inputReader().readLine());
+            return child;
+        }
+
+        public static void main(final String[] arguments) throws IOException {
+            final Path directory = Path.of(arguments[0]);
+            final BooleanSupplier hold = () -> IO.readln("locked\n") == null;
+            if (arguments[1].equals("reader")) {
+                StoreLock.isFreeAnd(directory, hold);
+            } else {
+                try (StoreLock _ = StoreLock.take(directory)) {
+                    hold.getAsBoolean();
+                }
+            }
+        }
+    }
+
     @Test
     void shouldNameTheProcessThatWrites() throws Exception {
-        final Path steps = Files.createFile(folder.resolve("steps"));
-        final Path other = folder.resolve("other");
-        final Process child = KilledProcessTest.start(other, 2, 0, steps);
+        final Process child = LockHolder.start(directory, "writer");
         try {
-            KilledProcessTest.await(child, steps, "owner");
-            final StoreException refused = assertThrows(
-                    StoreException.class,
-                    () -> MappedFrameStore.open(
-                            other, kernels, KilledProcessTest.options(2), listener, UnforcedFiles.INSTANCE));
-            assertMessage(refused, StoreLock.NAME, "pid " + child.pid(), "started");
+            assertMessage(
+                    assertThrows(StoreException.class, this::open), StoreLock.NAME, "pid " + child.pid(), "started");
         } finally {
             child.destroyForcibly().waitFor();
         }
-        MappedFrameStore.open(other, kernels, KilledProcessTest.options(2), listener, UnforcedFiles.INSTANCE)
-                .close();
+        open().close();
+    }
+
+    @Test
+    void shouldWaitForAReaderThatStallsWhileItChecksForAWriter() throws Exception {
+        final Process child = LockHolder.start(directory, "reader");
+        try {
+            final FutureTask<StoreLock> lock = new FutureTask<>(() -> StoreLock.take(directory));
+            final long writer = Thread.ofPlatform().start(lock).threadId();
+            while (!lock.isDone() && attemptCount(writer) < 20) { // more than for another writer
+                Thread.sleep(1);
+            }
+            child.getOutputStream().close();
+            lock.get().close();
+        } finally {
+            child.destroyForcibly().waitFor();
+        }
+    }
+
+    private static long attemptCount(final long thread) {
+        final ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread);
+        return info == null ? 0 : info.getWaitedCount();
+    }
+
+    /** The reader sees that the store is open. The writer closes it before the reader tests the lock. */
+    @Test
+    void shouldOpenAReaderWhileTheWriterCloses() throws Exception {
+        final Path other = Files.createDirectory(folder.resolve("other"));
+        StoreLock.take(other).close();
+        final FutureTask<Long> frameCount = new FutureTask<>(() -> {
+            try (StoreReader reader = new StoreReader(directory, Kernels.select(), VerifyPolicy.ALWAYS)) {
+                return reader.frameCount();
+            }
+        });
+        final MappedFrameStore store = open();
+        // This call holds the monitor of StoreLock, so the reader blocks before it tests the lock.
+        StoreLock.isFreeAnd(other, () -> {
+            final Thread reader = Thread.ofPlatform().start(frameCount);
+            while (reader.isAlive() && reader.getState() != Thread.State.BLOCKED) {
+                Thread.yield();
+            }
+            CloseHelper.close(store);
+            return true;
+        });
+        assertEquals(COUNT, frameCount.get());
     }
 
     @Test
