@@ -201,7 +201,8 @@ final class InboundTransfer implements SessionHandler {
             return finish();
         }
         final int work = frames.poll(content);
-        if (work == 0 && frames.isClosed()) {
+        // If no frame is expected, the remaining messages can still give the reason of the sender.
+        if (work == 0 && frames.isClosed() && content.expectedFrames() > 0) {
             throw session.gone();
         }
         return noteSilence(work);

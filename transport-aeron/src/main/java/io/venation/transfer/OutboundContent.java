@@ -21,7 +21,7 @@ interface OutboundContent extends AutoCloseable {
     /** Returns whether this session has sent data that need not be sent again after an interruption. */
     boolean hasProgressed();
 
-    /** Returns the file that is being read, for error messages, or null. */
+    /** Returns the file, link or directory that is being read, for error messages, or null. */
     String file();
 
     /** Returns the bytes of complete files, with those that are in place from an earlier session. */

@@ -316,7 +316,8 @@ final class OutboundFiles implements OutboundContent {
 
     @Override
     public String file() {
-        return file == null ? null : RawPath.printable(file);
+        final Path path = (checkWalk == null ? walk : checkWalk).path();
+        return path == null ? null : RawPath.printable(path);
     }
 
     @Override
