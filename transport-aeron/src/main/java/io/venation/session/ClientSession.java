@@ -62,6 +62,7 @@ public final class ClientSession extends Session {
         sessionId = context.random().nextLong();
         if (connection == null) {
             openStreams();
+            progressed(); // allocating the streams does not count as silence of the server
         } else {
             own(() -> context.nodes().release(connection));
         }
