@@ -3,14 +3,13 @@ package io.venation.bench;
 import io.venation.aeron.ChannelKeys;
 import io.venation.aeron.ChannelProfile;
 import io.venation.aeron.LatticePlane;
+import io.venation.cli.ReservedPorts;
 import io.venation.security.ConnectionKeys;
 import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramPeer;
 import io.venation.security.KeyNumbers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
 
 /** Opens raw and sealed streams whose ends are both in one plane. One thread. */
 final class AeronWays {
@@ -37,10 +36,10 @@ final class AeronWays {
         this.plane = plane;
     }
 
-    /** Returns a channel on a free port of loopback. */
+    /** Returns a channel on a free port of loopback. The system does not give this port to another socket that asks for any port. */
     static String loopback() {
-        try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
-            return "aeron:udp?endpoint=127.0.0.1:" + socket.getLocalPort();
+        try (ReservedPorts ports = new ReservedPorts(0, 1)) {
+            return "aeron:udp?endpoint=127.0.0.1:" + ports.first();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

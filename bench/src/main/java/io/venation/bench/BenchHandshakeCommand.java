@@ -120,8 +120,7 @@ public final class BenchHandshakeCommand implements VenationCommand {
             throws IOException, InterruptedException, ExecutionException {
         final long durationNs = TimeUnit.SECONDS.toNanos(seconds);
         try (HandshakeSite.Connection connection = site.connect()) {
-            final String channel = ChannelKeys.receive(
-                    ChannelKeys.sendTo("aeron:udp?endpoint=localhost:24769", connection.listener()));
+            final String channel = ChannelKeys.receive(ChannelKeys.sendTo(AeronWays.loopback(), connection.listener()));
             final Map<String, Histogram> times = new LinkedHashMap<>();
             final Throughput throughput = new Throughput();
             for (final Boolean hasGarbage : new Boolean[] {null, false, true}) {
