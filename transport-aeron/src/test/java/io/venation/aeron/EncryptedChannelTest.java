@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.aeron.ExclusivePublication;
 import io.aeron.FragmentAssembler;
@@ -17,12 +18,14 @@ import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
+import io.venation.frame.SealedFrameLayout;
 import io.venation.security.DatagramCipher;
 import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramPeer;
 import io.venation.security.SharedSecret;
 import io.venation.transfer.Turns;
 import io.venation.tuning.Profile;
+import io.venation.tuning.SocketBuffers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -33,7 +36,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -188,6 +193,44 @@ final class EncryptedChannelTest {
             stream.exchange();
         }
         assertEquals(0, refusedCount());
+    }
+
+    /** The case of {@link LossyLineTest#shouldRepairTheEndOfATermWhosePaddingLeavesTheWindow}, for other kinds of subscriptions. */
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, true"})
+    void shouldRepairTheEndOfATerm(final boolean isEncrypted, final boolean hasDestinations) throws Exception {
+        final int windowLength = TestStream.TERM_LENGTH / 2;
+        assumeTrue(SocketBuffers.grantedReceiveBytes(windowLength) >= windowLength, "net.core.rmem_max is too small");
+        final int windowCount = windowLength / SealedFrameLayout.STRIDE;
+        final String endpoint = "aeron:udp?endpoint=127.0.0.1:" + port;
+        final String channel =
+                (hasDestinations ? "aeron:udp?control-mode=manual" : endpoint) + "|rcv-wnd=" + windowLength;
+        final Subscription subscription = isEncrypted
+                ? ChannelKeys.addSubscription(serverDriver.aeron(), ChannelKeys.receive(channel), STREAM_ID)
+                : serverDriver.aeron().addSubscription(channel, STREAM_ID);
+        if (hasDestinations) {
+            subscription.addDestination(endpoint);
+        }
+        final String parameters = "mtu=" + SealedFrameLayout.STRIDE + "|init-term-id=0|term-id=0|term-offset="
+                + windowCount * SealedFrameLayout.STRIDE;
+        final Stream stream = new Stream(subscription, parameters, isEncrypted ? connect() : null).connected();
+        stream.line.relay((_, _) -> {});
+        final Agent carrier = Turns.of(stream.line::carry);
+        final List<Long> sent = LongStream.rangeClosed(0, windowCount).boxed().toList(); // the last is in the next term
+        for (final long number : sent) {
+            stream.message.putLong(0, number);
+            Turns.until(() -> stream.publication.offer(stream.message, 0, SealedFrameLayout.LENGTH) > 0, carrier);
+        }
+        // The limit of the publication is half a term ahead of the sender. So the line has then lost the padding too.
+        Turns.until(() -> stream.publication.positionLimit() >= TestStream.TERM_LENGTH + windowLength, carrier);
+        stream.line.carry();
+        stream.line.relay(stream.line::send);
+        final List<Long> received = new ArrayList<>();
+        Turns.until(
+                () -> received.contains(sent.getLast()),
+                carrier,
+                Turns.of(() -> subscription.poll((buffer, offset, _, _) -> received.add(buffer.getLong(offset)), 16)));
+        assertEquals(sent, received);
     }
 
     private void close(final EmbeddedDriver driver) {
