@@ -82,10 +82,16 @@ final class BenchCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"replicate", "monitoring"})
-    void shouldRefuseZeroRounds(final String benchmark) {
+    @ValueSource(
+            strings = {
+                "replicate --rounds 0",
+                "monitoring --rounds 0",
+                "monitoring --readings 0",
+                "monitoring --readings 51"
+            })
+    void shouldRefuseCountsOutOfRange(final String arguments) {
         final CommandLine command = new CommandLine(new BenchCommand()).setErr(new PrintWriter(Writer.nullWriter()));
-        assertEquals(2, command.execute(benchmark, "--rounds", "0"));
+        assertEquals(2, command.execute(arguments.split(" ")));
     }
 
     @Test

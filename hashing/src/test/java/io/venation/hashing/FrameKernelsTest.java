@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -458,7 +459,9 @@ abstract class FrameKernelsTest {
         final Blake3 blake3 = Blake3.keyed(kernels, new byte[32]);
         final byte[] hash = new byte[64];
         long allocated = -1;
-        for (int attempt = 0; attempt < 200 && allocated != 0; attempt++) {
+        final long startNs = System.nanoTime();
+        // On a busy machine, the compiler can get little time.
+        while (allocated != 0 && System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(60)) {
             final long before = threads.getCurrentThreadAllocatedBytes();
             for (int i = 0; i < 10; i++) {
                 for (int count = 1; count <= 17; count += 16) {

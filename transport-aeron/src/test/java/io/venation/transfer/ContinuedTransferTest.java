@@ -146,7 +146,7 @@ final class ContinuedTransferTest {
     void shouldFailWhenItsPatienceIsOver() throws Exception {
         try (TestLink link = new TestLink(TestLink.Channel.IPC, folder.resolve("target"));
                 SendAgent sender = sender(link)) {
-            Turns.until(() -> Files.exists(link.target.resolve("file0")), sender, link.receiver);
+            Turns.until(() -> sender.sentBytes() > 0, sender, link.receiver);
             link.receiver.close();
             Turns.until(() -> !interruptions.isEmpty(), sender);
             link.nanos.addAndGet(PATIENCE_NS - 1);

@@ -103,7 +103,8 @@ final class InboxTest {
         }
         try (SendAgent one = link.sender(first.resolve("file"));
                 SendAgent two = link.sender(second.resolve("file"))) {
-            Turns.until(() -> one.sentBytes() > 0 && two.sentBytes() > 0, one, two, link.receiver);
+            Turns.until(() -> one.sentBytes() > 0, one, link.receiver);
+            Turns.until(() -> two.sentBytes() > 0, two, link.receiver);
             assertFalse(Files.exists(inbox.resolve("file")));
             Turns.until(() -> one.summary() != null, one, link.receiver);
             Turns.until(() -> two.summary() != null, two, link.receiver);

@@ -130,6 +130,7 @@ final class ReplacedDirectoryTest {
             Files.writeString(folder.resolve(name), "secret");
         }
         try (TestLink link = new TestLink(TestLink.Channel.IPC, target)) {
+            int comparedCount = 0;
             for (int turns = 1; turns <= 20; turns++) {
                 try (SendAgent sender = link.sender(source)) {
                     for (int worked = 0; worked < turns && sender.summary() == null; ) {
@@ -146,9 +147,15 @@ final class ReplacedDirectoryTest {
                 try (Stream<Path> received = Files.walk(target)) {
                     for (final Path file : received.filter(Files::isRegularFile).toList()) {
                         assertEquals("public", Files.readString(file), file + " after turns=" + turns);
+                        comparedCount++;
                     }
                 }
+                // The receiver would refuse the directory of the next round.
+                if (Files.isSymbolicLink(target.resolve("directory"))) {
+                    Files.delete(target.resolve("directory"));
+                }
             }
+            assertTrue(comparedCount > 0, "no file has arrived");
         }
     }
 

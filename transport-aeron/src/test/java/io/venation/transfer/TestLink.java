@@ -3,6 +3,7 @@ package io.venation.transfer;
 import io.aeron.Aeron;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.FreePort;
+import io.venation.aeron.LineOptions;
 import io.venation.aeron.VerifyPool;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
@@ -74,7 +75,8 @@ public final class TestLink implements AutoCloseable {
 
     public TestLink(final Channel channel, final Path target, final boolean fullTerms) throws IOException {
         this.target = target;
-        driver = EmbeddedDriver.launch();
+        // A busy machine can stall the driver for longer than the silence of a local stream.
+        driver = EmbeddedDriver.launch(LineOptions.ofProperties(), EmbeddedDriver.LINE_SILENCE_NS);
         clock = fullTerms ? SystemNanoClock.INSTANCE : nanos::get;
         final int port = channel.mtu == 0 ? 0 : FreePort.find();
         final SessionEndpoint sender =

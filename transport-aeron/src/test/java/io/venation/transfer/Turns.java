@@ -7,7 +7,7 @@ import org.agrona.concurrent.Agent;
 
 /** Drives agents on the test's own thread. */
 public final class Turns {
-    private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(120); // for hundreds of syncs of a busy disk
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(20);
 
     private Turns() {}
@@ -16,15 +16,18 @@ public final class Turns {
     public static void until(final BooleanSupplier condition, final Agent... agents) throws Exception {
         final long startNs = System.nanoTime();
         while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - startNs > DEADLINE_NS) {
+                throw new AssertionError("not reached within " + DEADLINE_NS + " ns");
+            }
+            if (Thread.interrupted()) { // by the timeout of the test
+                throw new InterruptedException();
+            }
             int work = 0;
             for (final Agent agent : agents) {
                 work += agent.doWork();
             }
             if (work == 0) {
                 LockSupport.parkNanos(PAUSE_NS);
-            }
-            if (System.nanoTime() - startNs > DEADLINE_NS) {
-                throw new AssertionError("not reached within " + DEADLINE_NS + " ns");
             }
         }
     }
