@@ -54,6 +54,8 @@ final class LocalStates {
 
     /** Copies a state, or null. */
     private StateFetch fetch;
+    /** When this node has last worked on the {@link #fetch}. */
+    private long fetchNs;
     /** When a member of this node has last needed a state to begin its epoch. This state comes first. */
     private long requiredNs;
     /** The certified state that this node copies, or null; and since when. */
@@ -260,6 +262,7 @@ final class LocalStates {
         if (fetch == null || !fetch.root().equals(root)) {
             fetch = new StateFetch(root, store, frames, host.nanoTime());
         }
+        fetchNs = host.nanoTime();
         final long before = fetch.frameCount();
         final boolean isComplete = fetch.work(others, host.nanoTime());
         if (fetch.frameCount() / FORCE_COUNT > before / FORCE_COUNT) {
@@ -300,6 +303,9 @@ final class LocalStates {
 
     /** Frees old frames in parts. In between, the thread does other work. */
     void free() {
+        if (host.nanoTime() - fetchNs >= StateFrames.READ_NS) {
+            fetch = null; // nobody continues it, for example because the epoch of its member has ended
+        }
         if (!isFreeing && fetch == null && frames.hasOld(host.nanoTime())) { // a fetch can need them again
             frames.free(host.nanoTime());
             isFreeing = true;
