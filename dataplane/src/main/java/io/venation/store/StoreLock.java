@@ -112,7 +112,7 @@ public final class StoreLock implements AutoCloseable {
      * Returns whether any process, including this one, has the store open for writing.
      *
      * @param directory of the store or journal.
-     * @return true while a writer has the lock.
+     * @return true while a writer has the lock, or a writer of this process waits for it.
      * @throws java.nio.file.NoSuchFileException if the store was never opened for writing in this directory.
      * @throws IOException if the file cannot be read.
      */
