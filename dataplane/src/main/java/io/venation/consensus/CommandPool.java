@@ -25,6 +25,8 @@ final class CommandPool {
     static final int SUBMIT_LIMIT = 64;
     /** Most undecided frames that a member accepts from a node. The node can know earlier that its last ones are decided. */
     private static final int NODE_LIMIT = 2 * SUBMIT_LIMIT;
+    /** From this number of undecided frames on, each node that is no member gets only one. An attacker can connect with many keys. */
+    private static final int TOTAL_LIMIT = 8_192;
 
     private static final long LIFE_NS = TimeUnit.MINUTES.toNanos(1);
     /** Ids of decided frames, which can arrive again. */
@@ -45,8 +47,8 @@ final class CommandPool {
     private final SequencedSet<Digest> decided = new LinkedHashSet<>();
 
     /** Returns whether a node can send another frame. */
-    boolean hasSpace(final Digest from) {
-        return count(from) < NODE_LIMIT;
+    boolean hasSpace(final Digest from, final boolean isMember) {
+        return count(from) < (isMember || waiting.size() < TOTAL_LIMIT ? NODE_LIMIT : 1);
     }
 
     /** Returns how many undecided frames a node has sent. */

@@ -557,15 +557,19 @@ public class ReceiptConsensus implements Protocol {
             if (isMember) {
                 host.send(from, progress());
             }
-        } else if (pool.get(id) == null && (isWanted || nodes.test(frame.node()) && pool.hasSpace(from))) {
+        } else if (pool.get(id) == null && (isWanted || nodes.test(frame.node()) && hasSpace(from))) {
             check(frame, id, () -> {
                 final boolean wasWanted = missing.receiveFrame(id);
-                if (wasWanted || pool.hasSpace(from)) { // others can have arrived during the check
+                if (wasWanted || hasSpace(from)) { // others can have arrived during the check
                     pool.add(id, frame, wasWanted ? frame.node() : from, host.nanoTime());
                     proceed();
                 }
             });
         }
+    }
+
+    private boolean hasSpace(final Digest from) {
+        return pool.hasSpace(from, committee.members().contains(from));
     }
 
     /** Requests undecided frames that this member lacks. The limits for other frames apply to them too. */
