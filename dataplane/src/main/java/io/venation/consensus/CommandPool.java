@@ -25,7 +25,7 @@ final class CommandPool {
     static final int SUBMIT_LIMIT = 64;
     /** Most undecided frames that a member accepts from a node. The node can know earlier that its last ones are decided. */
     private static final int NODE_LIMIT = 2 * SUBMIT_LIMIT;
-    /** From this number of undecided frames on, each node that is no member gets only one. An attacker can connect with many keys. */
+    /** If so many frames are undecided, a node that is no member can have only one. An attacker can connect with many keys. */
     private static final int TOTAL_LIMIT = 8_192;
 
     private static final long LIFE_NS = TimeUnit.MINUTES.toNanos(1);

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.bouncycastle.util.encoders.Base32;
 
 /**
- * Serves stored directories and files to browsers on this machine. It changes nothing.
+ * Serves stored directories and files to browsers on this machine. It changes no data.
  *
  * <pre>
  *   http://NAME.localhost:PORT/path     the object that is published under a name
@@ -29,7 +29,7 @@ import org.bouncycastle.util.encoders.Base32;
  * <p>Any thread.
  */
 final class Gateway {
-    /** Most requests at the same time. So slow downloads leave threads of the page for its status and metrics. */
+    /** Most requests at the same time. Slow downloads must leave some threads for the status and the metrics. */
     static final int REQUEST_LIMIT = StatusPage.PAGE_THREADS / 2;
 
     private static final int NOT_FOUND = 404;
