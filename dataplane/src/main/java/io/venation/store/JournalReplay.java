@@ -18,8 +18,10 @@ import java.util.concurrent.locks.LockSupport;
  * <p>One thread. Not for the hot path.
  */
 final class JournalReplay implements AutoCloseable {
-    private static final int ATTEMPT_COUNT = 1_000;
-    private static final long ATTEMPT_INTERVAL_NS = 100_000;
+    /** Attempts while a writer has the store: at least 30 s. */
+    private static final int ATTEMPT_COUNT = 30_000;
+
+    private static final long ATTEMPT_INTERVAL_NS = 1_000_000;
 
     private final Path directory;
     private final Control control;
@@ -48,12 +50,18 @@ final class JournalReplay implements AutoCloseable {
 
     /** Opens the writer's current journal, unless it is already open. */
     void open() throws IOException {
+        boolean hasWriter = true;
         for (int attempt = 0; !isOpen(); attempt++) {
-            if (attempt == ATTEMPT_COUNT) {
+            if (!hasWriter) {
                 throw StoreException.unrecovered(directory, "its writer did not complete a new journal");
+            }
+            if (attempt == ATTEMPT_COUNT) {
+                throw new StoreException(
+                        directory, "its writer has not completed a new journal within 30 s. Try again");
             }
             if (attempt > 0) {
                 LockSupport.parkNanos(ATTEMPT_INTERVAL_NS);
+                hasWriter = StoreLock.isHeld(directory); // one more attempt follows, because it can just have closed
             }
             close();
             try {

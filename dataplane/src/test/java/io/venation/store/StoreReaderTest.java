@@ -19,6 +19,8 @@ import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -30,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -82,6 +85,33 @@ class StoreReaderTest extends StoreFixture {
         put(100);
         store.pin(digest);
         assertEquals(List.of(root + " 2", Digest.read(digest) + " 1", "101"), child(103, 2));
+    }
+
+    /** The writer publishes the generation of a new journal, and then its position. It can stall or die in between. */
+    @Test
+    void shouldWaitForTheNextJournalOnlyWhileItsWriterLives() throws Exception {
+        put(1);
+        store.pin(digest);
+        final long oldPosition = store.position();
+        store.compact();
+        try (Control control = Control.open(folder, true);
+                JournalReplay replay = new JournalReplay(folder, control)) {
+            control.position(oldPosition);
+            final FutureTask<StoreState> state = new FutureTask<>(replay::toPosition);
+            final Thread reader = Thread.ofPlatform().start(state);
+            for (ThreadInfo info;
+                    (info = ManagementFactory.getThreadMXBean().getThreadInfo(reader.threadId())) != null
+                            && info.getWaitedCount() <= 1_100; ) {
+                Thread.sleep(10);
+            }
+            control.position(store.position());
+            assertEquals(store.roots(), state.get().roots);
+
+            store.abandon();
+            control.position(oldPosition);
+            final StoreException dead = assertThrows(StoreException.class, replay::toPosition);
+            assertTrue(dead.getMessage().contains("Recover the store"), dead.getMessage());
+        }
     }
 
     private List<String> child(final int count, final int missing) throws Exception {
