@@ -7,6 +7,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.ErrorHandler;
 
@@ -29,7 +30,7 @@ final class NodeThread implements AutoCloseable {
     private final Runnable afterEach;
     private final ErrorHandler errors;
     private final ScheduledThreadPoolExecutor executor;
-    /** Results of the calls that have not begun. */
+    /** Results of the calls that have not begun, and of the work of {@link #start} that has not ended. */
     private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
 
     /** Held during each action. It is fair, so that a guest with much work does not stop the other actions. */
@@ -106,6 +107,27 @@ final class NodeThread implements AutoCloseable {
             if (executor.isShutdown()) {
                 failWaiting();
             }
+        }
+        return result;
+    }
+
+    /**
+     * Begins work soon that passes on its result in a later action. If the node closes before that, the result is an
+     * {@link IllegalStateException}.
+     */
+    <T> CompletableFuture<T> start(final Consumer<Consumer<T>> work) {
+        final CompletableFuture<T> result = new CompletableFuture<>();
+        waiting.add(result);
+        result.whenComplete((_, _) -> waiting.remove(result));
+        run(() -> {
+            try {
+                work.accept(result::complete);
+            } catch (final RuntimeException | Error e) {
+                result.completeExceptionally(e);
+            }
+        });
+        if (executor.isShutdown()) {
+            failWaiting();
         }
         return result;
     }

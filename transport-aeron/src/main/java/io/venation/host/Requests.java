@@ -191,7 +191,7 @@ final class Requests {
             return NOTHING;
         }
         return switch (header.templateId()) {
-            case GetStatusDecoder.TEMPLATE_ID -> () -> sendStatus(output, node.status());
+            case GetStatusDecoder.TEMPLATE_ID -> onOtherThread(() -> sendStatus(output, node.status()));
             case CreateLedgerDecoder.TEMPLATE_ID -> {
                 final CreateLedgerDecoder create = new CreateLedgerDecoder().wrapAndApplyHeader(message, 0, header);
                 final Epoch.Trust trust = trust(create.trustsNobody());
@@ -224,12 +224,12 @@ final class Requests {
                 final TellDecoder tell = new TellDecoder().wrapAndApplyHeader(message, 0, header);
                 final long deadlineMs = tell.deadlineMs();
                 final byte[] data = bytes(tell.dataLength(), Payload.LENGTH_LIMIT, tell::getData);
-                yield () -> tell(output, Payload.of(data), deadlineMs);
+                yield onOtherThread(() -> tell(output, data, deadlineMs));
             }
             case RemoveDecoder.TEMPLATE_ID -> {
                 final RemoveDecoder request = new RemoveDecoder().wrapAndApplyHeader(message, 0, header);
                 final Digest removed = NodeClient.digest(request::getNode);
-                yield () -> remove(output, removed);
+                yield onOtherThread(() -> remove(output, removed));
             }
             case GetStateDecoder.TEMPLATE_ID,
                     GetFrameDecoder.TEMPLATE_ID,
@@ -257,8 +257,7 @@ final class Requests {
     }
 
     private void sendStatus(final MessageOutput output, final CompletableFuture<NodeStatus> status) {
-        status.thenAccept(known -> Thread.startVirtualThread(
-                () -> sendInParts(output, node.format(known).getBytes(UTF_8))));
+        sendInParts(output, node.format(status.join()).getBytes(UTF_8));
     }
 
     private static Epoch.Trust trust(final BooleanType trustsNobody) {
@@ -331,7 +330,7 @@ final class Requests {
                 });
             }
             case GetStatusDecoder.TEMPLATE_ID -> {
-                return () -> sendStatus(output, node.status(ledger));
+                return onOtherThread(() -> sendStatus(output, node.status(ledger)));
             }
             case SubmitForReceiptDecoder.TEMPLATE_ID -> {
                 final SubmitForReceiptDecoder submit =
@@ -475,7 +474,7 @@ final class Requests {
         return ControlText.bytes(length, limit, getter);
     }
 
-    /** The ledger has a thread of its own, for which the node must not wait. */
+    /** The thread of the node must not wait for the ledger, the disk, other nodes or the user. */
     private static Runnable onOtherThread(final Runnable action) {
         return new Waiting(action);
     }
@@ -645,28 +644,25 @@ final class Requests {
                 .with(new TrustedNode(known.name(), known.id(), permissions, known.address()));
     }
 
-    private void tell(final MessageOutput output, final Payload payload, final long deadlineMs) {
-        node.broadcast(payload, deadlineMs, delivery -> {
-            final byte[] certificate = delivery.certificate().toBytes();
-            Thread.startVirtualThread(() -> send(
-                    output,
-                    (buffer, header) -> new ToldEncoder()
-                            .wrapAndApplyHeader(buffer, 0, header)
-                            .liveCount(delivery.liveCount())
-                            .deliveredCount(delivery.deliveredCount())
-                            .durationNs(delivery.durationNs())
-                            .putCertificate(certificate, 0, certificate.length)));
-        });
+    private void tell(final MessageOutput output, final byte[] data, final long deadlineMs) {
+        final NodeClient.Delivery delivery = node.broadcast(data, deadlineMs).join();
+        final byte[] certificate = delivery.certificate().toBytes();
+        send(
+                output,
+                (buffer, header) -> new ToldEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .liveCount(delivery.liveCount())
+                        .deliveredCount(delivery.deliveredCount())
+                        .durationNs(delivery.durationNs())
+                        .putCertificate(certificate, 0, certificate.length));
     }
 
     private void remove(final MessageOutput output, final Digest removed) {
-        final Runnable answer =
-                () -> send(output, (buffer, header) -> new RemovedEncoder().wrapAndApplyHeader(buffer, 0, header));
-        if (!node.remove(removed, () -> Thread.startVirtualThread(answer))) {
-            final String problem = removed.equals(node.id().digest()) ? null : node.removalProblem(removed);
-            final String reason =
-                    problem == null ? "is not another node of the network. List them: venation node status" : problem;
-            Thread.startVirtualThread(() -> fail(output, NodeId.of(removed) + ": " + reason));
+        final String problem = node.remove(removed).join();
+        if (problem == null) {
+            send(output, (buffer, header) -> new RemovedEncoder().wrapAndApplyHeader(buffer, 0, header));
+        } else {
+            fail(output, NodeId.of(removed) + ": " + problem);
         }
     }
 

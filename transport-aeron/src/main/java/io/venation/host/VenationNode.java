@@ -482,7 +482,7 @@ public final class VenationNode implements AutoCloseable {
     }
 
     /** Returns why a user cannot remove a node from the network, or null if the main ledger does not need the node. */
-    String removalProblem(final Digest node) {
+    private String removalProblem(final Digest node) {
         if (isProtected(node)) {
             return "keeps a ledger whose members do not trust each other. Replace it there first: venation ledger members NODE…";
         }
@@ -545,23 +545,29 @@ public final class VenationNode implements AutoCloseable {
     /**
      * Removes another node from the network. With a store, this also frees the names of its key, which can be that of a user without a node.
      *
-     * @param onDurable runs when the overlay has the removal on disk.
-     * @return false if this node does not know the other one, or if there is a {@link #removalProblem}. The action then never runs.
+     * @return null when the overlay has the removal on disk, or the reason why this node refuses it.
      */
-    boolean remove(final Digest node, final Runnable onDurable) {
+    CompletableFuture<String> remove(final Digest node) {
+        return thread.start(then -> remove(node, then));
+    }
+
+    private void remove(final Digest node, final Consumer<String> then) {
         final boolean isMember =
                 overlay.members().stream().anyMatch(member -> member.node().equals(node));
         final TrustedNode listed = directory.keys().trustedOrNone().find(NodeId.of(node));
         final boolean isInvited = listed != null && listed.allows(Permission.Kind.MEMBER, "");
-        if (node.equals(id) || !isMember && !isInvited && store == null || removalProblem(node) != null) {
-            return false;
+        final String problem = node.equals(id) || !isMember && !isInvited && store == null
+                ? "is not another node of the network. List them: venation node status"
+                : removalProblem(node);
+        if (problem != null) {
+            then.accept(problem);
+            return;
         }
         // Also an unknown key: the overlay forgets a node after a week, but its inviter does not.
-        overlay.remove(node, onDurable);
+        overlay.remove(node, () -> then.accept(null));
         if (store != null) {
             store.lose(node);
         }
-        return true;
     }
 
     /** Returns a status for a {@link NodeClient}. */
@@ -601,7 +607,7 @@ public final class VenationNode implements AutoCloseable {
     }
 
     /** Broadcasts on the thread of the node. */
-    void broadcast(final Payload payload, final long deadlineMs, final Consumer<NodeClient.Delivery> onResult) {
+    private void broadcast(final Payload payload, final long deadlineMs, final Consumer<NodeClient.Delivery> onResult) {
         final long startNs = clock.nanoTime();
         overlay.broadcast(
                 payload,
@@ -620,13 +626,11 @@ public final class VenationNode implements AutoCloseable {
      *
      * @param data       up to 12,288 bytes.
      * @param deadlineMs time until the result, if not all nodes confirm before. A time of more than 30 s counts as 30 s.
-     * @return the nodes that have the data, each with its signature.
+     * @return the nodes that have the data, each with its signature. If the node closes first, an {@link IllegalStateException}.
      */
     public CompletableFuture<NodeClient.Delivery> broadcast(final byte[] data, final long deadlineMs) {
         final Payload payload = Payload.of(data);
-        final CompletableFuture<NodeClient.Delivery> result = new CompletableFuture<>();
-        thread.run(() -> broadcast(payload, deadlineMs, result::complete));
-        return result;
+        return thread.start(then -> broadcast(payload, deadlineMs, then));
     }
 
     /**

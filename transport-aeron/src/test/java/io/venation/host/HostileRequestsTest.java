@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.management.ThreadMXBean;
 import io.venation.cam.StoreCommand;
 import io.venation.codec.node.CreateLedgerEncoder;
+import io.venation.codec.node.GetStatusEncoder;
 import io.venation.codec.node.MessageHeaderEncoder;
+import io.venation.codec.node.RemoveEncoder;
+import io.venation.codec.node.TellEncoder;
 import io.venation.node.Certificate;
 import io.venation.node.Statement;
 import io.venation.receipt.Digest;
@@ -133,14 +136,23 @@ final class HostileRequestsTest {
     @Test
     void shouldLimitTheRequestsThatWait() throws IOException {
         final byte[] members = node.id().digest().toBytes();
-        final byte[] request = Requests.encode((buffer, header) -> new CreateLedgerEncoder()
-                .wrapAndApplyHeader(buffer, 0, header)
-                .putNodes(members, 0, members.length)
-                .putName(new byte[] {'a'}, 0, 1));
+        final List<byte[]> requests = List.of(
+                Requests.encode((buffer, header) -> new CreateLedgerEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .putNodes(members, 0, members.length)
+                        .putName(new byte[] {'a'}, 0, 1)),
+                Requests.encode((buffer, header) -> new GetStatusEncoder().wrapAndApplyHeader(buffer, 0, header)),
+                Requests.encode((buffer, header) ->
+                        new TellEncoder().wrapAndApplyHeader(buffer, 0, header).putData(members, 0, 1)),
+                Requests.encode((buffer, header) -> new RemoveEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .putNode(members, 0, members.length)));
         for (int i = 0; i < Requests.WAITING_LIMIT; i++) {
-            assertEquals("", answers(node.id(), request));
+            assertEquals("", answers(node.id(), requests.get(i % requests.size())));
         }
-        assertTrue(answers(node.id(), request).contains("too many requests"));
+        for (final byte[] request : requests) {
+            assertTrue(answers(node.id(), request).contains("too many requests"));
+        }
     }
 
     @Test

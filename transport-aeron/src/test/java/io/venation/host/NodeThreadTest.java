@@ -33,6 +33,12 @@ final class NodeThreadTest {
     }
 
     @Test
+    void shouldFailStartedWorkWhenTheThreadEnds() {
+        final CompletableFuture<Integer> result = thread.start(then -> thread.end());
+        assertThrows(CompletionException.class, result::join);
+    }
+
+    @Test
     void shouldLetAGuestTakeTurns() throws Exception {
         final int[] count = {0};
         final Thread guest = NodeThread.newGuest(() -> {

@@ -389,6 +389,13 @@ class VenationNodeTest {
     }
 
     @Test
+    void shouldFailABroadcastOfAClosedNode() throws Exception {
+        final VenationNode node = launch(context("a"));
+        node.close();
+        assertTrue(node.broadcast(new byte[1], DAY_MS).isCompletedExceptionally());
+    }
+
+    @Test
     void shouldCloseFromACallback() throws Exception {
         final CompletableFuture<VenationNode> launched = new CompletableFuture<>();
         final CompletableFuture<Boolean> returned = new CompletableFuture<>();
