@@ -11,6 +11,7 @@ import io.venation.seal.ReceiptRules;
 import io.venation.seal.RejectReason;
 import java.io.IOException;
 import java.lang.foreign.Arena;
+import java.util.function.Consumer;
 
 /**
  * Quarantines damaged frames, and stores them again if a source has them.
@@ -82,7 +83,7 @@ final class FrameRepair {
     /** Checks up to 64 slots of one segment. Returns the next slot to check. */
     long scrub(final FrameChecker checker, final long from, final long slotCount, final Scrub scrub)
             throws IOException {
-        final int count = (int) Math.min(Math.min(FrameChecker.MAX_COUNT, segments.left(from)), slotCount - from);
+        final int count = stepCount(from, slotCount);
         final int read = checker.hash(segments.of(from), segments.within(from), count);
         for (int i = 0; i < count; i++) {
             final long slot = from + i;
@@ -91,6 +92,21 @@ final class FrameRepair {
             }
         }
         return from + count;
+    }
+
+    /** Lists the frames that {@link #scrub} would check. Returns the next slot to check. */
+    long skip(final long from, final long slotCount, final Consumer<Digest> frames) {
+        final long to = from + stepCount(from, slotCount);
+        for (long slot = from; slot < to; slot++) {
+            if (!segments.isClear(slot)) {
+                frames.accept(Digest.read(segments.digest(slot)));
+            }
+        }
+        return to;
+    }
+
+    private int stepCount(final long from, final long slotCount) {
+        return (int) Math.min(Math.min(FrameChecker.MAX_COUNT, segments.left(from)), slotCount - from);
     }
 
     /**

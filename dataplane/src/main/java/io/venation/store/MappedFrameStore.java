@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * Stores frames in files: segments with slots for frames, a journal of all changes, and a mapped index.
@@ -490,7 +491,7 @@ public final class MappedFrameStore implements LocalStore {
      * another slot, they still reach all frames.
      *
      * @param bytesPerSecond maximum rate, > 0.
-     * @param firstSlot      0 ≤ firstSlot ≤ {@link #frameCount}.
+     * @param firstSlot      0 ≤ firstSlot ≤ {@link #slotCount}.
      * @return a scrub for the store's thread.
      */
     public Scrub scrub(final long bytesPerSecond, final long firstSlot) {
@@ -504,7 +505,18 @@ public final class MappedFrameStore implements LocalStore {
         return repair.scrub(checker, from, state.slotCount, scrub);
     }
 
-    long slotCount() {
+    /** Lists the frames that {@link #scrub(FrameChecker, long, Scrub)} would check. Returns the next slot to check. */
+    long skipScrub(final long from, final Consumer<Digest> frames) {
+        assert owner.check();
+        return repair.skip(from, state.slotCount, frames);
+    }
+
+    /**
+     * Returns the number of slots that a scrub visits.
+     *
+     * @return used and free slots.
+     */
+    public long slotCount() {
         return state.slotCount;
     }
 

@@ -1,8 +1,11 @@
 package io.venation.store;
 
 import io.venation.frame.LatticeFrame;
+import io.venation.receipt.Digest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Checks the frames of a store once, at a limited rate, and repairs or quarantines damaged ones.
@@ -59,6 +62,17 @@ public final class Scrub {
         }
         bytes += (nextSlot - from) * LatticeFrame.LENGTH;
         return (int) (nextSlot - from);
+    }
+
+    /**
+     * Skips the slots of the next step. Call this method after {@link #doWork} has failed, for example because of a bad sector.
+     *
+     * @return the frames in these slots. They are not checked.
+     */
+    public List<Digest> skip() {
+        final List<Digest> frames = new ArrayList<>();
+        nextSlot = store.skipScrub(nextSlot, frames::add);
+        return frames;
     }
 
     /**

@@ -152,7 +152,7 @@ final class KeptFrames implements AutoCloseable {
             disk.close();
             throw e;
         }
-        scrub = scrubFromAnywhere();
+        scrub = disk.scrub(Long.MAX_VALUE, ThreadLocalRandom.current().nextLong(disk.slotCount() + 1));
         releaseSoon(); // the previous process can have ended before it released the space
     }
 
@@ -425,13 +425,9 @@ final class KeptFrames implements AutoCloseable {
             scrub.doWork(System.nanoTime());
         } catch (final UncheckedIOException e) { // the disk cannot read one of these frames
             problems.accept(e.getMessage());
-            scrub = scrubFromAnywhere();
+            scrub.skip().forEach(this::copy); // finds that frame, so that the node replaces it
         }
-        return Math.clamp(SCRUB_MS / (1 + disk.frameCount() / FrameStore.MAX_COUNT), SHORTEST_STEP_MS, LONGEST_STEP_MS);
-    }
-
-    private Scrub scrubFromAnywhere() {
-        return disk.scrub(Long.MAX_VALUE, ThreadLocalRandom.current().nextLong(disk.frameCount() + 1));
+        return Math.clamp(SCRUB_MS / (1 + disk.slotCount() / FrameStore.MAX_COUNT), SHORTEST_STEP_MS, LONGEST_STEP_MS);
     }
 
     /** Returns the number of the last sweep that the store knows, or 0. */

@@ -10,6 +10,7 @@ import io.venation.frame.LatticeFrame;
 import io.venation.guest.Guests;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -77,6 +78,40 @@ final class KeptFramesTest {
     @Test
     void shouldScrubANewStoreSoon() {
         use(frames -> assertTrue(frames.scrub() <= TimeUnit.HOURS.toMillis(1)));
+    }
+
+    /** A step visits 64 slots, also free ones. */
+    @Test
+    void shouldScrubWithinAWeekAfterASweep() {
+        final int stepCount = 180; // fewer steps would have the longest pause
+        final List<Digest> all = new ArrayList<>();
+        use(frames -> {
+            for (int i = 0; i < stepCount * Long.SIZE; i++) {
+                all.add(Digest.of(frame(i)));
+                frames.write(all.getLast(), frame(i));
+            }
+            frames.free(all.subList(1, all.size()));
+            assertTrue(frames.scrub() * stepCount <= TimeUnit.DAYS.toMillis(7));
+        });
+    }
+
+    /** The scrub cannot open the file. As with a bad sector, its read fails, and only a copy shows which frame is lost. */
+    @Test
+    void shouldFindTheFrameForWhichAScrubFails() {
+        final Digest lost = Digest.of(frame(1));
+        final File segment = folder.resolve("frames/segment-00000000").toFile();
+        final File moved = folder.resolve("moved").toFile();
+        use(frames -> frames.write(lost, frame(1)));
+        use(frames -> {
+            assertEquals(0, frames.missing(false, List.of(lost)));
+            truncate(folder.resolve("frames"));
+            assertTrue(segment.renameTo(moved));
+            frames.scrub();
+            assertTrue(moved.renameTo(segment));
+            assertEquals(Set.of(lost), damaged.all());
+        });
+        assertEquals(2, errors.size(), errors::toString); // of the scrub and of the copy
+        errors.clear();
     }
 
     /** A network can have millions of frames. */
