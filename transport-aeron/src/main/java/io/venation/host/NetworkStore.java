@@ -19,9 +19,11 @@ import io.venation.store.MappedFrameStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -68,6 +70,9 @@ final class NetworkStore implements FrameHost, StoreAccess {
     /** Time in which the guests of the last run return. */
     private static final long GUESTS_NS = TimeUnit.MINUTES.toNanos(3);
 
+    /** Most shards whose wanted frames this node reads at a time. Their digests are on the heap meanwhile. */
+    private static final int MARK_READER_LIMIT = 8;
+
     private final VenationNode owner;
     private final Path directory;
     private final KeyDirectory keys;
@@ -110,8 +115,12 @@ final class NetworkStore implements FrameHost, StoreAccess {
     private int arrivingCount;
 
     private final SharedReads reads = new SharedReads();
-    /** Shards whose wanted frames another thread reads. */
+    /** Shards whose wanted frames another thread reads, or will read. */
     private final Set<Integer> markedShards = new HashSet<>();
+    /** The reads of these shards that have not begun. */
+    private final Deque<Runnable> markReads = new ArrayDeque<>();
+
+    private int markReaderCount;
 
     private NetworkStore(
             final VenationNode owner,
@@ -459,35 +468,47 @@ final class NetworkStore implements FrameHost, StoreAccess {
 
     @Override
     public void mark(final State state, final Consumer<Digest> then) {
-        onOtherThread(then, () -> SweepMarks.write(this, state).root());
+        startSweepThread(() -> passOn(then, () -> SweepMarks.write(this, state).root()));
     }
 
     @Override
     public void marked(final Digest marks, final int shard, final Consumer<Set<Digest>> then) {
         if (markedShards.add(shard)) { // otherwise it is being read
-            onOtherThread(
+            markReads.add(() -> passOn(
                     wanted -> {
                         markedShards.remove(shard);
+                        markReaderCount--;
+                        readMarks();
                         if (wanted != null) {
                             then.accept(wanted);
                         }
                     },
-                    () -> SweepMarks.read(this, marks, shard));
+                    () -> SweepMarks.read(this, marks, shard)));
+            readMarks();
         }
     }
 
-    /** Runs an action that waits for frames. Passes on null if it fails. */
-    private <T> void onOtherThread(final Consumer<T> then, final Callable<T> action) {
-        Thread.ofPlatform().daemon().name("sweep").start(() -> {
-            T result = null;
-            try {
-                result = action.call();
-            } catch (final Exception e) { // a later attempt can succeed
-                owner.onProblem("the sweep waits: " + e.getMessage());
-            }
-            final T passed = result;
-            thread.run(() -> then.accept(passed));
-        });
+    private void readMarks() {
+        if (markReaderCount < MARK_READER_LIMIT && !markReads.isEmpty()) {
+            markReaderCount++;
+            startSweepThread(markReads.remove());
+        }
+    }
+
+    private static void startSweepThread(final Runnable work) {
+        Thread.ofPlatform().daemon().name("sweep").start(work);
+    }
+
+    /** Runs an action that waits for frames. Passes its result to the thread of the store, or null if it fails. */
+    private <T> void passOn(final Consumer<T> then, final Callable<T> action) {
+        T result = null;
+        try {
+            result = action.call();
+        } catch (final Exception | OutOfMemoryError e) { // a later attempt can succeed
+            owner.onProblem("the sweep waits: " + e.getMessage());
+        }
+        final T passed = result;
+        thread.run(() -> then.accept(passed));
     }
 
     // ---- clients
