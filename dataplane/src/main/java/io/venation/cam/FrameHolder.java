@@ -43,6 +43,8 @@ final class FrameHolder {
     };
     /** Whether frames are on their way from this node to their holders. */
     private boolean isReturning;
+    /** Frames that their holders have, but that this node cannot free, because its disk has failed. */
+    private final Set<Digest> returned = new HashSet<>();
     /** By shard that is changing: since when. */
     private final Map<Integer, Long> copies = new HashMap<>();
 
@@ -182,6 +184,7 @@ final class FrameHolder {
     private Set<Digest> returnToHolders(final List<Digest> others) {
         final Set<Digest> kept = new HashSet<>(others);
         kept.removeIf(frame -> !frames.contains(frame)); // the holders cannot copy damaged frames
+        kept.removeAll(returned);
         final List<Offer> next =
                 kept.stream().limit(StoreMessage.FRAME_LIMIT).map(node::offer).toList();
         if (!isReturning && !next.isEmpty()) {
@@ -194,6 +197,7 @@ final class FrameHolder {
                             .filter(frame -> !node.isHolder(node.state().shardOf(frame)))
                             .toList();
                     frames.free(stored);
+                    stored.stream().filter(frames::contains).forEach(returned::add);
                 }
                 freeOthers(); // continues with the others
             });
@@ -201,8 +205,10 @@ final class FrameHolder {
         return kept;
     }
 
+    /** A frame can be in the stream twice: it stays damaged until its new copy is durable. */
     private StoreFrames message(final long put, final Stream<Digest> offered) {
-        return node.state().message(put, false, offered.map(node::offer).toList());
+        return node.state()
+                .message(put, false, offered.distinct().map(node::offer).toList());
     }
 
     /**

@@ -51,6 +51,7 @@ final class StoreNodeTest {
         private final Set<Digest> damaged = new TreeSet<>();
         private Host host;
         private boolean isFull;
+        private boolean hasFailed;
         private long recordedSweep;
 
         @Override
@@ -98,7 +99,7 @@ final class StoreNodeTest {
 
         @Override
         public void free(final Collection<Digest> garbage) {
-            isFull &= !frames.removeAll(garbage);
+            isFull &= hasFailed || !frames.removeAll(garbage);
         }
 
         @Override
@@ -388,6 +389,36 @@ final class StoreNodeTest {
         world.run(MINUTE_MS);
         nodes.subList(0, 3).forEach(node -> assertEquals(new TreeSet<>(frames), disks.get(node).frames));
         assertEquals(Set.of(), disks.get(last).frames);
+    }
+
+    /** Such a disk frees nothing. */
+    @Test
+    void shouldReturnAllFramesOfAFailedDisk() {
+        final List<Digest> frames = frames(2 * StoreMessage.FRAME_LIMIT + 1);
+        final Disk failed = disks.computeIfAbsent(nodes.getLast(), key -> new Disk());
+        failed.frames.addAll(frames);
+        failed.hasFailed = true;
+        start(map().recovered(1));
+        world.run(MINUTE_MS);
+        nodes.subList(0, 3).forEach(node -> assertEquals(new TreeSet<>(frames), disks.get(node).frames));
+    }
+
+    /** The node lists the frame twice, because its new copy is written, but not durable yet. */
+    @Test
+    void shouldCopyAShardWhileItReplacesADamagedFrame() {
+        final List<Digest> all = frames(10);
+        final Shard changing = new Shard(2, nodes.subList(0, 3), nodes.get(3), nodes.get(1));
+        nodes.subList(0, 3)
+                .forEach(node ->
+                        disks.computeIfAbsent(node, key -> new Disk()).frames.addAll(all));
+        final Disk disk = disks.get(nodes.getFirst());
+        disk.damaged.add(all.getFirst());
+        start(map().next(new byte[map().toFrame().length], List.of(changing)));
+        world.pause(nodes.get(3), 10_000);
+        world.run(100);
+        disk.damaged.clear();
+        world.run(MINUTE_MS);
+        assertTrue(commands.contains(StoreCommand.copied(0, 2, nodes.getFirst())), commands::toString);
     }
 
     /** The lost states contained a root of these frames, and a sweep that has kept them. */
