@@ -28,7 +28,7 @@ final class OtherLedgers {
      *
      * @param members    its history since the last change of the members.
      * @param height     highest one in an accepted receipt.
-     * @param earliestMs highest one in an accepted receipt: see {@link TransactionResult}.
+     * @param earliestMs highest one in an accepted receipt, at most the time of a later change of the members: see {@link TransactionResult}.
      */
     private record Other(EpochHistory members, long height, long earliestMs) {
         byte[] toBytes() {
@@ -119,7 +119,13 @@ final class OtherLedgers {
             if (next != known.members && next.isChange(proof)) {
                 final EpochHistory members =
                         EpochHistory.since(ledger, next.latest(), next.lastRecovery(), this::isSigned);
-                put(ledger, new Other(members, known.height, known.earliestMs));
+                // A recovery can go back to a time before a wrong clock. New locks then have earlier deadlines.
+                put(
+                        ledger,
+                        new Other(
+                                members,
+                                known.height,
+                                Math.min(known.earliestMs, proof.state().logTimeMs())));
             }
         }
         return others.get(ledger).members.latest().number();

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.codec.ledger.TransactionStatus;
+import io.venation.hashing.DigestAlgorithm;
+import io.venation.hashing.Kernels;
 import io.venation.node.Certificate;
 import io.venation.receipt.Digest;
 import io.venation.sim.World;
+import io.venation.store.MemoryFrameStore;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -200,6 +203,28 @@ final class TransactionReceiptsTest {
         paris.meet(tokyo);
         assertEquals(TransactionStatus.UNKNOWN_SIGNERS, paris.status(transfer.commit(early)));
         assertEquals(TransactionStatus.COMMITTED, paris.status(transfer.commit(late)));
+    }
+
+    /** Otherwise Paris would forget its decisions while Tokyo still has their locks. */
+    @Test
+    void shouldForgetAWrongTimeOfALedgerAfterItsRecovery() {
+        try (MemoryFrameStore store = new MemoryFrameStore(Kernels.select(), DigestAlgorithm.BLAKE3)) {
+            final OtherLedgers others = new OtherLedgers(new OrderedMap(store), world::isValid);
+            final Epoch first = tokyo.founding.latest();
+            others.introduce(new LedgerIntroduction(first, tokyo.founding.nonce(), new byte[0]));
+            final CommitReceipt prepared =
+                    tokyo.submit(new Transfer(1).prepare()).receipt();
+            others.accept(prepared, new TransactionResult(TransactionStatus.PREPARED, DEADLINE_MS, DEADLINE_MS, 0));
+            assertEquals(DEADLINE_MS, others.earliestMs(tokyo.id));
+
+            tokyo.get(new byte[1]); // waits for a local state
+            assertTrue(tokyo.node().recover(List.of(tokyo.nodes.getFirst())));
+            await(() -> tokyo.node().history().latest().generation() > 0);
+            final EpochProof recovery = tokyo.node().history().proofs().getLast();
+            others.introduce(new LedgerIntroduction(first, tokyo.founding.nonce(), recovery.toBytes()));
+
+            assertEquals(recovery.state().logTimeMs(), others.earliestMs(tokyo.id));
+        }
     }
 
     @Test
