@@ -377,7 +377,8 @@ public final class TransactionClient {
      * @param map      of a state of the ledger. The calling thread reads it.
      * @param key      the key, or the start of the keys.
      * @param isPrefix whether it is the start.
-     * @param then     runs when the ledger no longer has these locks. If they have not ended after 20 s, it may never run.
+     * @param then     runs when the ledger no longer has these locks. If they have not ended after 20 s, it may never run. It never runs
+     *                 if this client lacks the home of one of them.
      * @return false if the map has no such lock. Then nothing runs.
      */
     public boolean endLocks(
@@ -389,6 +390,9 @@ public final class TransactionClient {
         final Map<TransactionId, Participant> locks = TransactionTable.prepared(map, key, isPrefix);
         final int[] openCount = {locks.size()};
         locks.forEach((id, home) -> {
+            if (!has(home.ledger())) {
+                return;
+            }
             final boolean[] hasEnded = {false};
             runWithTimeout(
                     List.of(ledger, home.ledger()),

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.venation.codec.ledger.TransactionStep;
 import io.venation.node.Host;
@@ -216,6 +217,30 @@ final class DistributedTransactionTest {
                 assertEquals(tokyo, outcome.receipt().network());
             }
             assertEquals(height, home.state().height());
+        }
+    }
+
+    /** A node lacks a ledger if it could not open its files. */
+    @Test
+    void shouldLeaveALockIfItLacksTheHome() {
+        try (ModelLedger _ = start(first, second);
+                ModelLedger other = start(second, first)) {
+            world.run(1_000);
+            final LedgerNode participant = world.protocol(second, LedgerNode.class);
+            final TransactionClient client = new TransactionClient(hosts.get(second));
+            final Digest paris =
+                    world.protocol(first, LedgerNode.class).history().network();
+            final Digest tokyo = client.add(participant, participant::history);
+            final byte[] key = {1};
+            new DistributedTransaction(client(3))
+                    .put(paris, key, key)
+                    .put(tokyo, key, key)
+                    .run(outcome -> {});
+            world.run(5_000);
+
+            final CertifiedMap map = new CertifiedMap(participant.state(), other::frame);
+            assertTrue(client.endLocks(tokyo, map, key, false, () -> fail("the lock has ended")));
+            world.run(30_000);
         }
     }
 
