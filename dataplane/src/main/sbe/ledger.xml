@@ -273,7 +273,7 @@
   </sbe:message>
   <sbe:message name="LedgerEntry" id="36" description="value in the map: another ledger">
     <field name="height" id="1" type="uint64" description="highest one in an accepted receipt"/>
-    <field name="earliestMs" id="2" type="int64" description="highest one in an accepted receipt: see TransactionResult"/>
+    <field name="earliestMs" id="2" type="int64" description="highest one in an accepted receipt: see TransactionResult. A recovery can lower it"/>
     <field name="recovery" id="3" type="uint64" description="number of the epoch that began with its last recovery, or 0"/>
     <data name="epoch" id="4" type="shortBytes" description="Epoch: the first one with its current members"/>
   </sbe:message>

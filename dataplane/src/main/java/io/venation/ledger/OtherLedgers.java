@@ -28,7 +28,7 @@ final class OtherLedgers {
      *
      * @param members    its history since the last change of the members.
      * @param height     highest one in an accepted receipt.
-     * @param earliestMs highest one in an accepted receipt, at most the time of a later change of the members: see {@link TransactionResult}.
+     * @param earliestMs highest one in an accepted receipt: see {@link TransactionResult}. A recovery can lower it.
      */
     private record Other(EpochHistory members, long height, long earliestMs) {
         byte[] toBytes() {
@@ -119,7 +119,7 @@ final class OtherLedgers {
             if (next != known.members && next.isChange(proof)) {
                 final EpochHistory members =
                         EpochHistory.since(ledger, next.latest(), next.lastRecovery(), this::isSigned);
-                // A recovery can go back to a time before a wrong clock. New locks then have earlier deadlines.
+                // A recovery can undo the time of a wrong clock. New locks then have earlier deadlines.
                 put(
                         ledger,
                         new Other(

@@ -61,7 +61,8 @@ final class JournalReplay implements AutoCloseable {
             }
             if (attempt > 0) {
                 LockSupport.parkNanos(ATTEMPT_INTERVAL_NS);
-                hasWriter = StoreLock.isHeld(directory); // one more attempt follows, because it can just have closed
+                // The writer may have completed the journal just before it closed. So one more attempt follows.
+                hasWriter = StoreReader.isWritten(directory);
             }
             close();
             try {

@@ -166,7 +166,8 @@ public final class StoreReader implements LocalView, FollowedStore, AutoCloseabl
         return reader;
     }
 
-    private static boolean isWritten(final Path directory) throws IOException {
+    /** Returns whether a process has the store open for writing. */
+    static boolean isWritten(final Path directory) throws IOException {
         try {
             return StoreLock.isHeld(directory);
         } catch (final NoSuchFileException _) {

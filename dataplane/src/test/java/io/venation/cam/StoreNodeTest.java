@@ -99,7 +99,9 @@ final class StoreNodeTest {
 
         @Override
         public void free(final Collection<Digest> garbage) {
-            isFull &= hasFailed || !frames.removeAll(garbage);
+            if (!hasFailed) {
+                isFull &= !frames.removeAll(garbage);
+            }
         }
 
         @Override

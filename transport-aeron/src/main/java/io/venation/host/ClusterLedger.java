@@ -109,7 +109,8 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
             EmbeddedDriver driver,
             Supplier<List<Digest>> neighbours,
             CheckedSignatures signatures,
-            ErrorHandler errors) {}
+            ErrorHandler errors,
+            boolean usesStore) {}
 
     /** A command of the application. */
     private final class Submitted implements Consumer<Outcome> {
@@ -284,7 +285,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         final ClusterLedger ledger;
         try {
             ledger = new ClusterLedger(
-                    new Shared(peers, channels, driver, neighbours, new CheckedSignatures(), errors),
+                    new Shared(peers, channels, driver, neighbours, new CheckedSignatures(), errors, owner.usesStore()),
                     directory,
                     owner.founding().history(),
                     ClusterStreams.MAIN,
@@ -415,6 +416,11 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
     /** Returns whether the ledger can get members with this trust. */
     boolean allows(final Epoch.Trust trust) {
         return clusters.allows(trust);
+    }
+
+    /** Returns whether this is the ledger of a store, whose members must trust each other. */
+    boolean needsTrust() {
+        return shared.usesStore && site.streams().equals(ClusterStreams.MAIN);
     }
 
     /** Returns whether a node is one of these members. Other nodes must not remove it from the network. */
@@ -575,14 +581,18 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
      *
      * @param nodes the next members: 4, 7, 10 or 13 that do not trust each other. Two thirds of them must run.
      * @param trust whom they trust. If a named ledger has begun with {@link Epoch.Trust#NOBODY}, this cannot change.
+     * @throws IllegalArgumentException if the ledger cannot have these members or this trust. The main ledger of a store needs trust.
      */
     public void replaceMembers(final List<NodeId> nodes, final Epoch.Trust trust) {
         if (!allows(trust)) {
             throw new IllegalArgumentException(
                     "trust=" + trust + ": the first members of this named ledger did not trust each other");
         }
-        final List<Digest> next = nodes.stream().map(NodeId::digest).toList();
-        thread.run(() -> plan.replaceMembers(next, trust));
+        if (needsTrust() && trust == Epoch.Trust.NOBODY) {
+            throw new IllegalArgumentException("trust=" + trust + ": a store needs members that trust each other");
+        }
+        final Epoch next = new Epoch(1, 0, nodes.stream().map(NodeId::digest).toList(), trust); // checks the members
+        thread.run(() -> plan.replaceMembers(next.members(), trust));
     }
 
     /**
@@ -740,13 +750,14 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
      * @param key   up to 152 bytes.
      * @param value up to 1,024 bytes; null to delete the key.
      * @return the number of nodes that have the change on disk. It fails if the members do not trust each other, or if too many changes wait.
-     *     It also fails if the disk is full. The change can then still take effect.
+     *     It also fails if the disk is full, or if the node closes. The change can then still take effect.
      */
     public CompletableFuture<Integer> putProvisional(final byte[] key, final byte[] value) {
-        final CompletableFuture<Integer> result = new CompletableFuture<>();
-        thread.run(() -> {
+        final byte[] keyCopy = key.clone();
+        final byte[] valueCopy = value == null ? null : value.clone();
+        return thread.start(result -> {
             try {
-                if (!node.provisionalWrites().put(key, value, result::complete)) {
+                if (!node.provisionalWrites().put(keyCopy, valueCopy, result::complete)) {
                     result.completeExceptionally(
                             new IOException(
                                     node.history().latest().trust() == Epoch.Trust.NOBODY
@@ -762,7 +773,6 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
                         e));
             }
         });
-        return result;
     }
 
     /** Returns how many provisional writes wait for the ledger, as far as this node knows. */

@@ -19,15 +19,15 @@ import io.venation.store.MappedFrameStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -115,12 +115,10 @@ final class NetworkStore implements FrameHost, StoreAccess {
     private int arrivingCount;
 
     private final SharedReads reads = new SharedReads();
-    /** Shards whose wanted frames another thread reads, or will read. */
+    /** Shards whose wanted frames another thread reads. */
     private final Set<Integer> markedShards = new HashSet<>();
-    /** The reads of these shards that have not begun. */
-    private final Deque<Runnable> markReads = new ArrayDeque<>();
-
-    private int markReaderCount;
+    /** By shard: a read of its wanted frames that has not begun. A later sweep replaces it. */
+    private final SequencedMap<Integer, Runnable> markReads = new LinkedHashMap<>();
 
     private NetworkStore(
             final VenationNode owner,
@@ -302,10 +300,9 @@ final class NetworkStore implements FrameHost, StoreAccess {
 
     /** Returns what this node and the others know about the store. Any thread. */
     CompletableFuture<StoreStatus> status() {
-        final CompletableFuture<StoreStatus> status = new CompletableFuture<>();
-        thread.run(() -> {
+        final CompletableFuture<StoreStatus> status = thread.start(result -> {
             final List<Digest> others = plan.runningOthers();
-            reports.refresh(others, () -> status.complete(currentStatus(others)));
+            reports.refresh(others, () -> result.complete(currentStatus(others)));
         });
         return status.completeOnTimeout(StoreStatus.UNKNOWN, STATUS_MS, TimeUnit.MILLISECONDS);
     }
@@ -473,25 +470,25 @@ final class NetworkStore implements FrameHost, StoreAccess {
 
     @Override
     public void marked(final Digest marks, final int shard, final Consumer<Set<Digest>> then) {
-        if (markedShards.add(shard)) { // otherwise it is being read
-            markReads.add(() -> passOn(
-                    wanted -> {
-                        markedShards.remove(shard);
-                        markReaderCount--;
-                        readMarks();
-                        if (wanted != null) {
-                            then.accept(wanted);
-                        }
-                    },
-                    () -> SweepMarks.read(this, marks, shard)));
-            readMarks();
+        if (markedShards.contains(shard)) {
+            return;
         }
+        final Consumer<Set<Digest>> onRead = wanted -> {
+            markedShards.remove(shard);
+            readMarks();
+            if (wanted != null) {
+                then.accept(wanted);
+            }
+        };
+        markReads.put(shard, () -> passOn(onRead, () -> SweepMarks.read(this, marks, shard)));
+        readMarks();
     }
 
     private void readMarks() {
-        if (markReaderCount < MARK_READER_LIMIT && !markReads.isEmpty()) {
-            markReaderCount++;
-            startSweepThread(markReads.remove());
+        if (markedShards.size() < MARK_READER_LIMIT && !markReads.isEmpty()) {
+            final Map.Entry<Integer, Runnable> next = markReads.pollFirstEntry();
+            startSweepThread(next.getValue());
+            markedShards.add(next.getKey());
         }
     }
 
@@ -504,11 +501,12 @@ final class NetworkStore implements FrameHost, StoreAccess {
         T result = null;
         try {
             result = action.call();
-        } catch (final Exception | OutOfMemoryError e) { // a later attempt can succeed
+        } catch (final Exception e) { // a later attempt can succeed
             owner.onProblem("the sweep waits: " + e.getMessage());
+        } finally { // also after an OutOfMemoryError
+            final T passed = result;
+            thread.run(() -> then.accept(passed));
         }
-        final T passed = result;
-        thread.run(() -> then.accept(passed));
     }
 
     // ---- clients
@@ -531,6 +529,11 @@ final class NetworkStore implements FrameHost, StoreAccess {
     public void read(final List<Digest> frames, final BiConsumer<Digest, byte[]> then) {
         final long startNs = System.nanoTime();
         thread.run(() -> frames.forEach(frame -> read(frame, startNs, bytes -> then.accept(frame, bytes))));
+    }
+
+    /** Provides a frame that the caller may change, or null if no node has it. Any thread. */
+    CompletableFuture<byte[]> copyOf(final Digest frame) {
+        return thread.start(result -> read(frame, bytes -> result.complete(bytes == null ? null : bytes.clone())));
     }
 
     /** Provides a frame, or null if no node has it. */

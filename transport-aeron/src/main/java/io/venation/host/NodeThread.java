@@ -112,18 +112,19 @@ final class NodeThread implements AutoCloseable {
     }
 
     /**
-     * Begins work soon that passes on its result in a later action. If the node closes before that, the result is an
+     * Runs work soon. The work can complete its result in a later action. If the node closes first, the result is an
      * {@link IllegalStateException}.
      */
-    <T> CompletableFuture<T> start(final Consumer<Consumer<T>> work) {
+    <T> CompletableFuture<T> start(final Consumer<CompletableFuture<T>> work) {
         final CompletableFuture<T> result = new CompletableFuture<>();
         waiting.add(result);
         result.whenComplete((_, _) -> waiting.remove(result));
         run(() -> {
             try {
-                work.accept(result::complete);
+                work.accept(result);
             } catch (final RuntimeException | Error e) {
                 result.completeExceptionally(e);
+                throw e;
             }
         });
         if (executor.isShutdown()) {

@@ -90,6 +90,9 @@ final class Requests {
     /** Most requests of a user without an answer. Each answer needs memory until the user reads it. */
     static final int WAITING_LIMIT = 1_024;
 
+    /** More requests for the status or for a removal. An operator needs them while the others wait for the ledger. */
+    static final int URGENT_LIMIT = 16;
+
     private static final int PART_LENGTH = 32_768;
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final Runnable NOTHING = () -> {};
@@ -101,7 +104,7 @@ final class Requests {
         void run() throws IOException;
     }
 
-    /** Work that can wait for the ledger or for the user. So it needs a thread of its own. */
+    /** Work that can wait for the ledger, the disk, other nodes or the user. So it needs a thread of its own. */
     private record Waiting(Runnable work) implements Runnable {
         @Override
         public void run() {
@@ -143,7 +146,9 @@ final class Requests {
         if (!(action instanceof Waiting)) {
             return action;
         }
-        if (waitingCounts.merge(from.id(), 1, Integer::sum) > WAITING_LIMIT) {
+        final int template = new MessageHeaderDecoder().wrap(message, 0).templateId();
+        final boolean isUrgent = template == GetStatusDecoder.TEMPLATE_ID || template == RemoveDecoder.TEMPLATE_ID;
+        if (waitingCounts.merge(from.id(), 1, Integer::sum) > WAITING_LIMIT + (isUrgent ? URGENT_LIMIT : 0)) {
             release(from.id());
             fail(output, "too many requests of this key wait for their answers. Try again");
             return NOTHING;
@@ -392,7 +397,7 @@ final class Requests {
                 final Epoch.Trust trust = trust(replace.trustsNobody());
                 final List<NodeId> nodes = members(replace.nodesLength(), replace::getNodes, trust);
                 return onOtherThread(() -> {
-                    if (trust == Epoch.Trust.NOBODY && node.usesStore() && ledger == node.ledger()) {
+                    if (trust == Epoch.Trust.NOBODY && ledger.needsTrust()) {
                         fail(output, "this node runs with --store, so its network needs members that trust each other");
                     } else if (!ledger.allows(trust)) {
                         fail(output, "this ledger was created with --trust nobody, which cannot change. Omit --trust");

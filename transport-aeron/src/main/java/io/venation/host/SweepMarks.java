@@ -138,9 +138,9 @@ record SweepMarks(Digest root, long frameCount) {
         final int count = Math.toIntExact(head.getLong(shard * Long.BYTES));
         final Set<Digest> frames = new HashSet<>();
         final ByteBuffer digests = ByteBuffer.allocateDirect(LatticeFrame.LENGTH);
-        while (frames.size() < count) {
-            digests.clear().limit(Math.min(digests.capacity(), (count - frames.size()) * DIGEST_LENGTH));
-            final long offset = HEAD_LENGTH + (from + frames.size()) * DIGEST_LENGTH;
+        for (long done = 0; done < count; done += digests.limit() / DIGEST_LENGTH) {
+            digests.clear().limit((int) Math.min(digests.capacity(), (count - done) * DIGEST_LENGTH));
+            final long offset = HEAD_LENGTH + (from + done) * DIGEST_LENGTH;
             if (reader.read(offset, digests) < digests.limit()) {
                 throw new IOException("the marks of the sweep are too short");
             }

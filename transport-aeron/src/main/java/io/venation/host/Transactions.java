@@ -268,9 +268,16 @@ public final class Transactions implements AutoCloseable {
         return entry;
     }
 
-    /** Stops at once. The ledgers end the unfinished transactions, whose outcomes never arrive. A node closes its object itself. */
+    /**
+     * Stops at once. The ledgers end the unfinished transactions, whose outcomes never arrive. A node closes its object itself. In a
+     * callback, the method returns before the object has stopped.
+     */
     @Override
     public void close() {
+        if (NodeThread.isInside()) { // it would wait for itself
+            Thread.ofPlatform().daemon(false).name("close").start(this::close);
+            return;
+        }
         thread.close();
         synchronized (remote) {
             isClosed = true;

@@ -545,10 +545,10 @@ public final class VenationNode implements AutoCloseable {
     /**
      * Removes another node from the network. With a store, this also frees the names of its key, which can be that of a user without a node.
      *
-     * @return null when the overlay has the removal on disk, or the reason why this node refuses it.
+     * @return completes with null when the overlay has the removal on disk, or with the reason why this node refuses it.
      */
     CompletableFuture<String> remove(final Digest node) {
-        return thread.start(then -> remove(node, then));
+        return thread.start(result -> remove(node, result::complete));
     }
 
     private void remove(final Digest node, final Consumer<String> then) {
@@ -630,7 +630,7 @@ public final class VenationNode implements AutoCloseable {
      */
     public CompletableFuture<NodeClient.Delivery> broadcast(final byte[] data, final long deadlineMs) {
         final Payload payload = Payload.of(data);
-        return thread.start(then -> broadcast(payload, deadlineMs, then));
+        return thread.start(result -> broadcast(payload, deadlineMs, result::complete));
     }
 
     /**
@@ -716,22 +716,25 @@ public final class VenationNode implements AutoCloseable {
     }
 
     /**
-     * Reads a frame of the network's store, and verifies it. Waits for other nodes if necessary. Any thread.
+     * Reads a frame of the network's store, and verifies it. Waits for other nodes if necessary. Any thread, but not in a
+     * callback of this node or its ledger.
      *
      * @param digest of the frame.
-     * @return 12,288 bytes, or null if no node has provided it.
+     * @return a copy of its 12,288 bytes. Null if no node has provided it, or if this node is closed.
      * @throws IllegalStateException if {@link NodeContext#store} has not been called.
      */
     public byte[] frame(final Digest digest) {
-        final CompletableFuture<byte[]> result = new CompletableFuture<>();
-        requireStore().read(List.of(digest), (found, frame) -> result.complete(frame));
-        return result.completeOnTimeout(null, StoreAccess.SILENCE_MS, TimeUnit.MILLISECONDS)
+        return requireStore()
+                .copyOf(digest)
+                .completeOnTimeout(null, StoreAccess.SILENCE_MS, TimeUnit.MILLISECONDS)
+                .exceptionally(e -> null)
                 .join();
     }
 
     /**
      * Finds a snapshot in the network's store. If the copy of the ledger at this node has the name, this needs no other node, and the result
-     * can be about a second old. It is older if this node is cut off, or sends many provisional writes. Any thread.
+     * can be about a second old. It is older if this node is cut off, or sends many provisional writes. Any thread, but not in a
+     * callback of this node or its ledger.
      *
      * @param name of the snapshot.
      * @return its digest, or null if there is none.

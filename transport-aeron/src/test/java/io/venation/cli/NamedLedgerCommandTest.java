@@ -331,11 +331,15 @@ final class NamedLedgerCommandTest {
         };
         try (Transactions transactions = Transactions.connect(connector, reported::complete)) {
             final Digest paris = transactions.ledger("paris");
+            final Transactions closeable = transactions; // the compiler warns about a direct call
             final CompletableFuture<TransactionOutcome> outcome = new CompletableFuture<>();
             isCut.set(true);
             new DistributedTransaction(transactions.client())
                     .put(paris, ACCOUNT, ACCOUNT)
-                    .run(outcome::complete);
+                    .run(result -> {
+                        closeable.close(); // must not wait for its own thread
+                        outcome.complete(result);
+                    });
             assertEquals(
                     "paris: transactions wait for this ledger: the line is cut",
                     reported.get().getMessage());

@@ -62,6 +62,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import jdk.jfr.Event;
@@ -191,6 +192,28 @@ final class ClusterLedgerTest {
         final Outcome outcome = submit(node, key, withReceipt).get(60, TimeUnit.SECONDS);
         assertArrayEquals(DONE, outcome.result());
         return outcome;
+    }
+
+    /** The callback runs on the thread of the ledger. So that thread reads the arrays only after their change. */
+    @Test
+    void shouldCopyTheArraysOfAProvisionalWrite() throws Exception {
+        final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
+        final ClusterLedger ledger = node.ledger();
+        final byte[] command = OrderedMap.put(new byte[] {9}, new byte[0]);
+        ledger.submit(new UnsafeBuffer(command), 0, command.length, false, _ -> {
+            final byte[] key = {1};
+            final byte[] value = {1};
+            ledger.putProvisional(key, value);
+            key[0] = 2;
+            value[0] = 2;
+        });
+        final IntFunction<byte[]> get = key -> ledger.map(ledger.localState()).get(new byte[] {(byte) key});
+        Turns.until(() -> ledger.localState() != null && (get.apply(1) != null || get.apply(2) != null));
+        assertArrayEquals(new byte[] {1}, get.apply(1));
+
+        assertThrows(IllegalArgumentException.class, () -> ledger.replaceMembers(List.of()));
+        node.close();
+        assertTrue(ledger.putProvisional(new byte[] {3}, null).isCompletedExceptionally());
     }
 
     /** The state survives a restart, and so do the heights. The log of an earlier epoch is not needed. */

@@ -543,6 +543,7 @@ final class DistributedCAMTest {
                     assertThrows(IOException.class, () -> client.replaceMembers(members, Epoch.Trust.NOBODY));
             assertTrue(refusal.getMessage().contains("--store"), refusal::getMessage);
         }
+        assertThrows(IllegalArgumentException.class, () -> node.ledger().replaceMembers(members, Epoch.Trust.NOBODY));
     }
 
     @Test

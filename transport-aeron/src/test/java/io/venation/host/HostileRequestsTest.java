@@ -150,6 +150,10 @@ final class HostileRequestsTest {
         for (int i = 0; i < Requests.WAITING_LIMIT; i++) {
             assertEquals("", answers(node.id(), requests.get(i % requests.size())));
         }
+        assertTrue(answers(node.id(), requests.getFirst()).contains("too many requests"));
+        for (int i = 0; i < Requests.URGENT_LIMIT; i++) {
+            assertEquals("", answers(node.id(), requests.get(i % 2 == 0 ? 1 : 3)));
+        }
         for (final byte[] request : requests) {
             assertTrue(answers(node.id(), request).contains("too many requests"));
         }

@@ -488,6 +488,15 @@ final class NetworkStoreTest {
         }
     }
 
+    /** The node keeps the frames of a put in memory. */
+    @Test
+    void shouldReturnACopyOfAFrame() throws Exception {
+        final VenationNode node = launch(1, null);
+        final Digest root = put(node, new byte[1]);
+        node.frame(root)[0] ^= 1;
+        assertEquals(root, Digest.of(node.frame(root)));
+    }
+
     /** The second file waits for space. If it got the reserve, the sweep could not write its marks. */
     @Test
     void shouldSweepAFullDisk() throws Exception {

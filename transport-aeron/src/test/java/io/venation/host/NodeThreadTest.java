@@ -34,7 +34,7 @@ final class NodeThreadTest {
 
     @Test
     void shouldFailStartedWorkWhenTheThreadEnds() {
-        final CompletableFuture<Integer> result = thread.start(then -> thread.end());
+        final CompletableFuture<Integer> result = thread.start(_ -> thread.end());
         assertThrows(CompletionException.class, result::join);
     }
 
