@@ -276,7 +276,22 @@ public final class EmbeddedDriver implements AutoCloseable {
     /** Closes a client without the linger time. No kernel may read its streams any more. */
     static void closeClient(final Aeron aeron) {
         aeron.context().closeLingerDurationNs(0);
-        CloseHelper.quietClose(aeron);
+        withoutInterrupt(() -> CloseHelper.quietClose(aeron));
+    }
+
+    /**
+     * Clears the interrupt status of the thread during an action. An interrupted thread does not wait for the threads that it stops. It
+     * would unmap memory that they still use.
+     */
+    static void withoutInterrupt(final Runnable close) {
+        final boolean isInterrupted = Thread.interrupted();
+        try {
+            close.run();
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     /**
@@ -382,6 +397,6 @@ public final class EmbeddedDriver implements AutoCloseable {
     @Override
     public void close() {
         closeClient(aeron);
-        CloseHelper.quietCloseAll(driver, signal, directory);
+        withoutInterrupt(() -> CloseHelper.quietCloseAll(driver, signal, directory));
     }
 }

@@ -75,6 +75,8 @@ public final class FrameImage {
     private int handledLimit;
     private int handledCount;
     private Throwable failure;
+    /** Set by {@link #close}, which a handler can call. */
+    private boolean isStopped;
 
     /**
      * Reads the image of a file transfer, in which sequences are consecutive.
@@ -276,6 +278,7 @@ public final class FrameImage {
 
     /** Waits until no worker reads the terms. Nothing is delivered afterwards. */
     public void close() {
+        isStopped = true;
         if (ahead != null) {
             ahead.close();
         }
@@ -468,7 +471,7 @@ public final class FrameImage {
 
     private void deliverBlocks(final int first, final int end) {
         int index = first;
-        while (index < end) {
+        while (index < end && !isStopped) {
             final int goodCount = Math.min(end - index, Long.numberOfTrailingZeros(~(run.good >>> index)));
             if (goodCount == 0) {
                 rejectLate(position(index), run.verifier.reason(index));
@@ -516,7 +519,10 @@ public final class FrameImage {
     /** Delivers the run one by one. Returns false if the handler or the limit ends the delivery. */
     private boolean pollRun() {
         try {
-            while (run.index < run.count && handledCount < handledLimit && (assembler != null || !image.isClosed())) {
+            while (run.index < run.count
+                    && handledCount < handledLimit
+                    && !isStopped
+                    && (assembler != null || !image.isClosed())) {
                 final Action action = deliver(run.index, position(run.index++));
                 if (action == Action.ABORT) {
                     run.index--;
@@ -551,7 +557,7 @@ public final class FrameImage {
     }
 
     private void rejectBroken() {
-        while (assembler.hasBroken()) {
+        while (assembler.hasBroken() && !isStopped) {
             rejectLate(assembler.removeBroken(), RejectReason.LENGTH);
         }
     }

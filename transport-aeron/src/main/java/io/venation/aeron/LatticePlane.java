@@ -61,7 +61,7 @@ public final class LatticePlane implements AutoCloseable {
     /**
      * Starts a plane with its own media driver, in a directory that no other user can read.
      *
-     * @param context settings, which this method checks and completes.
+     * @param context settings, which this method checks and completes. Later changes have no effect on the plane.
      * @return the plane.
      * @throws IOException              if no directory for the driver can be created.
      * @throws IllegalArgumentException if a setting is out of range.
@@ -71,7 +71,7 @@ public final class LatticePlane implements AutoCloseable {
             throw new IllegalArgumentException("aeronDirectoryName=" + context.aeronDirectoryName()
                     + ": must be unset for launch. To use this directory, call connect");
         }
-        final PlaneContext concluded = context.conclude();
+        final PlaneContext concluded = context.conclude().clone();
         final EmbeddedDriver driver = EmbeddedDriver.launch(
                 context.threadingMode(),
                 context.profile().idle(),
@@ -88,14 +88,14 @@ public final class LatticePlane implements AutoCloseable {
      * Connects to a media driver that runs elsewhere on this machine. Such a driver, in Java or in C, neither paces nor repairs long
      * lines, and cannot encrypt.
      *
-     * @param context settings, which this method checks and completes.
+     * @param context settings, which this method checks and completes. Later changes have no effect on the plane.
      * @return the plane.
      * @throws IllegalArgumentException           if a setting is out of range.
      * @throws io.aeron.exceptions.AeronException if no driver runs in the directory.
      */
     public static LatticePlane connect(final PlaneContext context) {
         JvmFlags.require();
-        final PlaneContext concluded = context.conclude();
+        final PlaneContext concluded = context.conclude().clone();
         final Aeron.Context aeronContext = EmbeddedDriver.clientContext(context.errorHandler());
         if (context.aeronDirectoryName() != null) {
             aeronContext.aeronDirectoryName(context.aeronDirectoryName());
@@ -210,7 +210,7 @@ public final class LatticePlane implements AutoCloseable {
      * @return the complete settings; changes have no effect.
      */
     public PlaneContext context() {
-        return context;
+        return context.clone();
     }
 
     /**
@@ -265,6 +265,10 @@ public final class LatticePlane implements AutoCloseable {
      */
     @Override
     public synchronized void close() {
+        EmbeddedDriver.withoutInterrupt(this::closeAll);
+    }
+
+    private void closeAll() {
         metrics.close();
         CloseHelper.quietCloseAll(subscriptions);
         for (final FramePublication publication : publications) {

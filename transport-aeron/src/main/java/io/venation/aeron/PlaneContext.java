@@ -20,7 +20,7 @@ import org.agrona.concurrent.SystemNanoClock;
  * Contains the settings of a plane. Each setting has a default. A system property replaces the default, and a
  * setter replaces both. {@link #conclude()} checks the settings; {@link #toString()} lists them.
  */
-public final class PlaneContext {
+public final class PlaneContext implements Cloneable {
     /** System property of {@link #aeronDirectoryName()}. */
     public static final String AERON_DIRECTORY_PROPERTY = "venation.aeron.dir";
     /** System property of {@link #threadingMode()}. */
@@ -158,6 +158,20 @@ public final class PlaneContext {
             windowLength = SocketBuffers.grantedReceiveBytes(SocketBuffers.WANTED_BYTES);
         }
         return this;
+    }
+
+    /**
+     * Copies the settings.
+     *
+     * @return an object that changes independently of this one.
+     */
+    @Override
+    public PlaneContext clone() {
+        try {
+            return (PlaneContext) super.clone();
+        } catch (final CloneNotSupportedException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private static void require(final boolean holds, final String message) {

@@ -71,6 +71,9 @@ public final class LinkReader implements AutoCloseable {
     private final UnsafeBuffer frames = new UnsafeBuffer(0, 0);
     private long next;
     private boolean isClosed;
+    /** Whether a handler can be using {@link #frames}. */
+    private boolean isDelivering;
+
     private RejectReason damage = RejectReason.NONE;
 
     /**
@@ -129,6 +132,18 @@ public final class LinkReader implements AutoCloseable {
         if (chain.length() == next) {
             chain.append(journal.address() + SealedFrameLayout.RECEIPT_OFFSET, SealedFrameLayout.LENGTH, goodCount);
         }
+        isDelivering = true;
+        try {
+            return deliver(handler, goodCount);
+        } finally {
+            isDelivering = false;
+            if (isClosed) {
+                close();
+            }
+        }
+    }
+
+    private int deliver(final Handler handler, final int goodCount) throws StoreException {
         for (int i = 0; i < goodCount; i++) {
             final long sequence = next++;
             handler.onFrame(
@@ -230,10 +245,12 @@ public final class LinkReader implements AutoCloseable {
         return control;
     }
 
-    /** Closes the files. */
+    /** Closes the files. If a handler calls this method, they stay open until it returns. */
     @Override
     public void close() {
         isClosed = true;
-        CloseHelper.quietCloseAll(journal, control);
+        if (!isDelivering) {
+            CloseHelper.quietCloseAll(journal, control);
+        }
     }
 }

@@ -93,6 +93,33 @@ final class FrameSubscriptionTest {
         return new UnsafeBuffer(new byte[length]);
     }
 
+    /** The second frame is damaged, so the first block ends before it. */
+    @ParameterizedTest
+    @EnumSource
+    void shouldDeliverNothingAfterAHandlerHasClosedIt(final Way way) throws Exception {
+        open(TestStream.FRAGMENTING);
+        for (int i = 0; i < 6; i++) {
+            offer(i == 1 ? TestStream.flipped(TestStream.sealed(i, i), 5_000) : TestStream.sealed(i, i));
+        }
+        recorder.afterwards = subscription::close;
+        Turns.until(() -> poll(way, 10) > 0);
+        assertEquals(0, poll(way, 10));
+        assertEquals(List.of("frame 0"), recorder.take());
+    }
+
+    @Test
+    void shouldIgnoreLaterChangesOfTheContext() throws Exception {
+        final PlaneContext context = new PlaneContext();
+        stream = new TestStream(context);
+        context.verifyMode(VerifyMode.OFF_UNVERIFIED);
+        stream.plane.context().verifyMode(VerifyMode.OFF_UNVERIFIED);
+        subscription = stream.subscribe(TestStream.WHOLE);
+        publication = stream.foreign(TestStream.WHOLE);
+        Turns.until(subscription::isConnected);
+        offer(TestStream.flipped(TestStream.sealed(0, 0), 5_000));
+        assertEquals(List.of(12_480 + " DIGEST"), pollAll(Way.EACH, 1, 1));
+    }
+
     @ParameterizedTest
     @EnumSource
     void shouldJudgeTheRestOfARunAfterARejection(final Way way) throws Exception {

@@ -29,7 +29,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import jdk.jfr.Recording;
@@ -59,6 +61,27 @@ final class LatticePlaneTest {
         final PlaneContext context = new PlaneContext();
         setting.accept(context);
         return assertThrows(IllegalArgumentException.class, context::conclude).getMessage();
+    }
+
+    /** The handler runs on the thread of the client. It waits until the closing thread has joined that thread, or has returned. */
+    @Test
+    void shouldWaitForItsThreadsIfAnInterruptedThreadClosesIt() throws Exception {
+        final LatticePlane plane = LatticePlane.launch(new PlaneContext());
+        final AtomicBoolean hasEnded = new AtomicBoolean();
+        final FutureTask<List<Boolean>> result = new FutureTask<>(() -> {
+            Thread.currentThread().interrupt();
+            plane.close();
+            return List.of(hasEnded.get(), Thread.interrupted());
+        });
+        final Thread closer = new Thread(result);
+        plane.aeron().addCloseHandler(() -> {
+            while (!result.isDone() && closer.getState() != Thread.State.TIMED_WAITING) {
+                Thread.yield();
+            }
+            hasEnded.set(true);
+        });
+        closer.start();
+        assertEquals(List.of(true, true), result.get());
     }
 
     @Test

@@ -702,7 +702,11 @@ final class LinkTest {
         write(10);
         final LinkReader reader = new LinkReader(origin, 0, kernels);
         assertEquals(1, reader.poll((_, _, _, _) -> reader.seek(5)));
-        assertEquals(1, reader.poll((_, _, _, _) -> reader.close()));
+        assertEquals(1, reader.poll((_, _, _, _) -> {
+            reader.close();
+            assertEquals(10, reader.control().written(), "the handler still uses the memory of the reader");
+        }));
+        assertThrows(IllegalStateException.class, () -> reader.control().written());
     }
 
     @Test
