@@ -37,10 +37,12 @@ import io.venation.frame.LatticeFrame;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.CommitReceipt;
 import io.venation.ledger.Epoch;
+import io.venation.ledger.Ledger;
 import io.venation.ledger.LedgerDefinition;
 import io.venation.ledger.Outcome;
 import io.venation.ledger.StateProof;
 import io.venation.node.Certificate;
+import io.venation.node.Payload;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.security.ConnectionHandler;
@@ -69,7 +71,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.sbe.MessageDecoderFlyweight;
 import org.agrona.sbe.MessageEncoderFlyweight;
 
-/** Controls a running node from another process. One request at a time. Thread-safe. */
+/**
+ * Controls a running node from another process. One request at a time. Thread-safe.
+ *
+ * <p>A client uses one connection, which lasts at most a day. If the connection ends, or an answer does not arrive, all later requests
+ * fail. Connect again then.
+ */
 public final class NodeClient implements AutoCloseable {
     static final String LOST = "the connection to the node was lost. Check that it runs, and try again";
 
@@ -211,6 +218,13 @@ public final class NodeClient implements AutoCloseable {
         return new NodeClient(null, address, node, keys);
     }
 
+    /** The node would end the connection after a longer argument. */
+    private static void requireLength(final String name, final byte[] bytes, final int limit) {
+        if (bytes.length > limit) {
+            throw new IllegalArgumentException(name + ".length=" + bytes.length + ": must be at most " + limit);
+        }
+    }
+
     /** Sends a request. */
     private void send(final BiFunction<MutableDirectBuffer, MessageHeaderEncoder, MessageEncoderFlyweight> request)
             throws IOException {
@@ -339,6 +353,7 @@ public final class NodeClient implements AutoCloseable {
      * @throws IOException if the node does not answer, or does not allow it.
      */
     public synchronized Delivery tell(final byte[] data, final int deadlineMs) throws IOException {
+        requireLength("data", data, Payload.LENGTH_LIMIT);
         send((buffer, header) -> new TellEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .deadlineMs(deadlineMs)
@@ -483,6 +498,7 @@ public final class NodeClient implements AutoCloseable {
      *                     ledger does not answer, the command can still take effect.
      */
     public synchronized Submission submit(final byte... command) throws IOException {
+        requireLength("command", command, Ledger.COMMAND_LIMIT);
         sendToLedger((buffer, header) ->
                 new SubmitEncoder().wrapAndApplyHeader(buffer, 0, header).putCommand(command, 0, command.length));
         final SubmittedDecoder submitted = answer(new SubmittedDecoder(), Requests.LEDGER_MS + ANSWER_MS);

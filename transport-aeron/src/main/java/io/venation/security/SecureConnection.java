@@ -220,6 +220,10 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
 
     @Override
     public void send(final byte[] message) throws IOException {
+        if (message.length > ConnectionInput.NODE_MESSAGE_LIMIT) {
+            throw new IOException(
+                    "message.length=" + message.length + ": must be at most " + ConnectionInput.NODE_MESSAGE_LIMIT);
+        }
         final int length = Short.BYTES + message.length;
         sending.lock();
         try {

@@ -389,6 +389,17 @@ class VenationNodeTest {
     }
 
     @Test
+    void shouldKeepTheConnectionAfterTooLongAnArgument() throws Exception {
+        final VenationNode node = launch(context("a"));
+        try (NodeClient client = client("a", node)) {
+            assertThrows(IllegalArgumentException.class, () -> client.tell(new byte[Payload.LENGTH_LIMIT + 1], 1_000));
+            assertThrows(IllegalArgumentException.class, () -> client.submit(new byte[70_000]));
+            assertThrows(IOException.class, () -> client.putProvisional(new byte[40_000], new byte[40_000]));
+            assertEquals(1, client.tell(new byte[1], 10_000).liveCount());
+        }
+    }
+
+    @Test
     void shouldFailABroadcastOfAClosedNode() throws Exception {
         final VenationNode node = launch(context("a"));
         node.close();
