@@ -322,7 +322,7 @@ public final class FrameImage {
 
     /** Rejects an incomplete frame after the image has closed. Returns the number of rejected messages. */
     int abandon(final RejectHandler rejects) {
-        if (assembler == null || !assembler.hasPartial()) {
+        if (isStopped || assembler == null || !assembler.hasPartial()) {
             return 0;
         }
         counters.rejected(RejectReason.LENGTH);
@@ -425,6 +425,9 @@ public final class FrameImage {
     }
 
     private void reject(final long position, final RejectReason reason) {
+        if (isStopped) {
+            return;
+        }
         handledCount++;
         counters.rejected(reason);
         rejectHandler.onRejected(position, reason);
@@ -557,7 +560,7 @@ public final class FrameImage {
     }
 
     private void rejectBroken() {
-        while (assembler.hasBroken() && !isStopped) {
+        while (assembler.hasBroken()) {
             rejectLate(assembler.removeBroken(), RejectReason.LENGTH);
         }
     }

@@ -115,8 +115,11 @@ public final class FrameSubscription implements AutoCloseable {
             final int polled = image.isDrained() ? 0 : poller.poll(image, limit - count);
             if (image.isDrained()) {
                 leaving.removeFirst();
-                image.close();
-                count += image.abandon(rejects);
+                try {
+                    count += image.abandon(rejects);
+                } finally {
+                    image.close();
+                }
             } else if (polled == 0) {
                 break;
             }

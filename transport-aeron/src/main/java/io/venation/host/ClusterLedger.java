@@ -750,7 +750,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
      * @param key   up to 152 bytes.
      * @param value up to 1,024 bytes; null to delete the key.
      * @return the number of nodes that have the change on disk. It fails if the members do not trust each other, or if too many changes wait.
-     *     It also fails if the disk is full, or if the node closes. The change can then still take effect.
+     *     It also fails if the disk is full, or if the node closes. In these two cases, the change can still take effect.
      */
     public CompletableFuture<Integer> putProvisional(final byte[] key, final byte[] value) {
         final byte[] keyCopy = key.clone();

@@ -53,6 +53,7 @@ import io.venation.security.MessageOutput;
 import io.venation.security.NodeId;
 import io.venation.security.SecureClient;
 import io.venation.session.ControlText;
+import io.venation.tree.TreeNodeLayout;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -76,6 +77,8 @@ import org.agrona.sbe.MessageEncoderFlyweight;
  *
  * <p>A client uses one connection, which lasts at most a day. If the connection ends, or an answer does not arrive, all later requests
  * fail. Connect again then.
+ *
+ * <p>If data, a command, a key or a value is too long, the methods throw an {@link IllegalArgumentException}.
  */
 public final class NodeClient implements AutoCloseable {
     static final String LOST = "the connection to the node was lost. Check that it runs, and try again";
@@ -404,6 +407,7 @@ public final class NodeClient implements AutoCloseable {
      * @throws IOException if the node does not answer, does not allow it, or does not use the ledger.
      */
     public synchronized StateProof latest(final byte[] key, final boolean isPrefix) throws IOException {
+        requireLength("key", key, TreeNodeLayout.MAX_KEY_LENGTH);
         if (ledger == null) { // the main ledger has no transactions
             return state(true);
         }
@@ -517,6 +521,10 @@ public final class NodeClient implements AutoCloseable {
      * @throws IOException if the node does not answer, does not allow it, does not use the ledger, or refuses the change.
      */
     public synchronized int putProvisional(final byte[] key, final byte[] value) throws IOException {
+        requireLength("key", key, TreeNodeLayout.MAX_KEY_LENGTH);
+        if (value != null) {
+            requireLength("value", value, TreeNodeLayout.MAX_VALUE_LENGTH);
+        }
         sendToLedger((buffer, header) -> ProvisionalRequests.put(buffer, header, key, value));
         return (int) answer(new ProvisionalPutDecoder(), Requests.LEDGER_MS + ANSWER_MS)
                 .nodeCount();
@@ -529,6 +537,7 @@ public final class NodeClient implements AutoCloseable {
      * @throws IOException if the node does not answer, does not allow it, or does not use the ledger.
      */
     public synchronized ProvisionalEntries provisional(final byte... prefix) throws IOException {
+        requireLength("prefix", prefix, TreeNodeLayout.MAX_KEY_LENGTH);
         sendToLedger((buffer, header) -> ProvisionalRequests.get(buffer, header, prefix));
         return ProvisionalRequests.decode(answerInParts(ANSWER_MS));
     }

@@ -113,7 +113,7 @@ final class NodeThread implements AutoCloseable {
 
     /**
      * Runs work soon. The work can complete its result in a later action. If the node closes first, the result is an
-     * {@link IllegalStateException}.
+     * {@link IllegalStateException}. An exception of the work reaches the result and the error handler.
      */
     <T> CompletableFuture<T> start(final Consumer<CompletableFuture<T>> work) {
         final CompletableFuture<T> result = new CompletableFuture<>();

@@ -90,7 +90,7 @@ final class Requests {
     /** Most requests of a user without an answer. Each answer needs memory until the user reads it. */
     static final int WAITING_LIMIT = 1_024;
 
-    /** More requests for the status or for a removal. An operator needs them while the others wait for the ledger. */
+    /** Status and removal requests that may wait beyond that limit. An operator needs them while the ledger does not answer. */
     static final int URGENT_LIMIT = 16;
 
     private static final int PART_LENGTH = 32_768;

@@ -32,6 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import jdk.jfr.Recording;
@@ -63,7 +64,7 @@ final class LatticePlaneTest {
         return assertThrows(IllegalArgumentException.class, context::conclude).getMessage();
     }
 
-    /** The handler runs on the thread of the client. It waits until the closing thread has joined that thread, or has returned. */
+    /** The handler runs on the thread of the client. It waits until the closing thread keeps waiting for it, or has returned. */
     @Test
     void shouldWaitForItsThreadsIfAnInterruptedThreadClosesIt() throws Exception {
         final LatticePlane plane = LatticePlane.launch(new PlaneContext());
@@ -75,8 +76,10 @@ final class LatticePlaneTest {
         });
         final Thread closer = new Thread(result);
         plane.aeron().addCloseHandler(() -> {
-            while (!result.isDone() && closer.getState() != Thread.State.TIMED_WAITING) {
-                Thread.yield();
+            for (int waitingCount = 0; !result.isDone() && waitingCount < 100; ) {
+                Thread.interrupted(); // otherwise the pause would end at once
+                LockSupport.parkNanos(1_000_000);
+                waitingCount = closer.getState() == Thread.State.TIMED_WAITING ? waitingCount + 1 : 0;
             }
             hasEnded.set(true);
         });

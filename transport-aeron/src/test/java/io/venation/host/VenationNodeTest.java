@@ -394,7 +394,9 @@ class VenationNodeTest {
         try (NodeClient client = client("a", node)) {
             assertThrows(IllegalArgumentException.class, () -> client.tell(new byte[Payload.LENGTH_LIMIT + 1], 1_000));
             assertThrows(IllegalArgumentException.class, () -> client.submit(new byte[70_000]));
-            assertThrows(IOException.class, () -> client.putProvisional(new byte[40_000], new byte[40_000]));
+            assertThrows(IllegalArgumentException.class, () -> client.putProvisional(new byte[1], new byte[1_025]));
+            client.selectLedger("a".repeat(65_530)); // too long for a message
+            assertThrows(IOException.class, () -> client.submit(new byte[1]));
             assertEquals(1, client.tell(new byte[1], 10_000).liveCount());
         }
     }
