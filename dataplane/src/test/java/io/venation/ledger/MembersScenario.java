@@ -44,6 +44,9 @@ class MembersScenario implements Scenario {
     private static final long FAULTY_MS = 60_000;
     private static final long SECOND_MS = 1_000;
     private static final long GONE_NS = 10_000_000_000L;
+    /** 30 s after the end of the faults. */
+    private static final long NO_CLOCK_NS = 90_000_000_000L;
+
     private static final int DECISION_COUNT = 6;
     /** The liar repeats one of so many latest signatures. */
     private static final int RECENT_COUNT = 8;
@@ -115,6 +118,15 @@ class MembersScenario implements Scenario {
         Forger(final Host host) {
             super(host);
             signer = host.signer();
+        }
+
+        /**
+         * If the clock of the liar is ahead, nobody votes for its blocks. If its votes are also too late for each certificate, no member gets
+         * two of its signatures for a round. So the liar finally proposes blocks with the time of their parents, which all members accept.
+         */
+        @Override
+        public long clockMs() {
+            return world.nanoTime() < NO_CLOCK_NS ? super.clockMs() : 0;
         }
 
         @Override
