@@ -4,7 +4,6 @@ import io.venation.aeron.ReceiveLimits;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.session.SessionEndpoint;
-import io.venation.tuning.ChannelLimits;
 import io.venation.tuning.HostFacts;
 import io.venation.tuning.LinkMemory;
 import java.util.Locale;
@@ -81,13 +80,12 @@ final class TuneLinkCommand implements Callable<Integer> {
         print(
                 console,
                 "A stream has three terms, " + HostFacts.size(memoryBytes / 2)
-                        + ". One sender gets at most half of the receiver's memory.",
+                        + ". Double this value if one address sends two streams.",
                 ReceiveLimits.MEMORY_PROPERTY,
                 Math.max(memoryBytes, limits.memoryBytes()));
         final long journalBytes = bytesPerSecond * OUTAGE_SECONDS / LatticeFrame.LENGTH * SealedFrameLayout.LENGTH;
-        console.line(
-                "# The journal keeps the full frames that the line carries in an hour, so a sink can continue after an outage of an hour.");
-        console.line("keep=" + Math.max(1, Math.ceilDiv(journalBytes, 1_000_000_000L)) + "g");
+        console.line("# Optional, and deletes data: the journal then keeps only what the line carries in an hour.");
+        console.line("#keep=" + Math.max(1, Math.ceilDiv(journalBytes, 1_000_000_000L)) + "g");
         if (loss > 0) {
             printParity(console);
         }
@@ -122,17 +120,22 @@ final class TuneLinkCommand implements Callable<Integer> {
         HostFacts.probe()
                 .sharedMemory()
                 .filter(memory -> memory.freeBytes() < neededBytes)
-                .ifPresent(memory -> {
-                    int fitting = termLength;
-                    while (4 * LinkMemory.streamBytes(fitting) > memory.freeBytes()
-                            && fitting > ChannelLimits.TERM_MINIMUM) {
-                        fitting /= 2;
-                    }
-                    console.error("/dev/shm: " + HostFacts.size(memory.freeBytes()) + " are free, but a receiver needs "
-                            + HostFacts.size(neededBytes) + ". Enlarge it, or set "
-                            + SessionEndpoint.TERM_LENGTH_PROPERTY + "=" + fitting + " for "
-                            + megabits(LinkMemory.rate(fitting, roundTripNs)));
-                });
+                .ifPresent(memory -> console.error("/dev/shm: " + HostFacts.size(memory.freeBytes())
+                        + " are free, but a receiver needs " + HostFacts.size(neededBytes) + ". "
+                        + remedy(memory.freeBytes(), termLength, roundTripNs)));
+    }
+
+    /** Returns the advice for a machine whose shared memory is too small for a term length. */
+    static String remedy(final long freeBytes, final int termLength, final long roundTripNs) {
+        if (freeBytes < HostFacts.SharedMemory.WANTED_BYTES) {
+            return "Enlarge it. Otherwise the terms are files in the temporary directory, which can be slower";
+        }
+        int fitting = termLength;
+        while (4 * LinkMemory.streamBytes(fitting) > freeBytes) {
+            fitting /= 2;
+        }
+        return "Enlarge it, or set " + SessionEndpoint.TERM_LENGTH_PROPERTY + "=" + fitting + " for "
+                + megabits(LinkMemory.rate(fitting, roundTripNs));
     }
 
     private static String megabits(final long bytesPerSecond) {

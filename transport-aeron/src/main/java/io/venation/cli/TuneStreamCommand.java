@@ -7,6 +7,7 @@ import io.venation.tuning.Profile.Key;
 import io.venation.tuning.ProfileSearch;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -72,10 +73,13 @@ abstract class TuneStreamCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--seconds=" + seconds + ": must be 1.." + SECONDS_LIMIT);
         }
         final Path file = Profile.file(profileName).toAbsolutePath();
-        if (Profile.SHIPPED.contains(profileName) || profileName.isEmpty() || Files.isDirectory(file)) {
+        final boolean isSpecial =
+                Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
+        if (Profile.SHIPPED.contains(profileName) || profileName.isEmpty() || isSpecial) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--name=" + profileName + ": must not be empty, a directory, or one of " + Profile.SHIPPED);
+                    "--name=" + profileName + ": must not be empty, a directory, a link, a device, or one of "
+                            + Profile.SHIPPED);
         }
         final Console console = Console.of(spec);
         Interruption.defer();
@@ -98,9 +102,9 @@ abstract class TuneStreamCommand implements Callable<Integer> {
         final boolean isIpc = this instanceof Ipc;
         final Map<Key, List<String>> choices = new EnumMap<>(Key.class);
         // A media driver starts with 256 MiB. The longest terms need more: 192 MiB at each end.
-        final boolean hasRoom = HostFacts.probe()
-                .sharedMemory()
-                .filter(memory -> memory.freeBytes() >= 1L << 30)
+        final HostFacts host = HostFacts.probe();
+        final boolean hasRoom = host.sharedMemory()
+                .filter(memory -> Math.min(memory.freeBytes(), host.memoryBytes()) >= 1L << 30)
                 .isPresent();
         choices.put(
                 isIpc ? Key.IPC_TERM : Key.LOOPBACK_TERM,

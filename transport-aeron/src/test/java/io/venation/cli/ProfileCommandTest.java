@@ -73,6 +73,13 @@ final class ProfileCommandTest {
         assertEquals(2, CommandRun.of("tune", "ipc", "--name", "default").exitCode());
         assertEquals(
                 2, CommandRun.of("tune", "ipc", "--name", folder.toString()).exitCode());
+        final Path link = Files.createSymbolicLink(folder.resolve("link"), Path.of("/dev/null"));
+        assertEquals(
+                2,
+                CommandRun.of("tune", "ipc", "--seconds", "1", "--name", link.toString())
+                        .exitCode());
+        final CommandRun device = CommandRun.of("hash", "/dev/null", "--profile", "/dev/null");
+        assertTrue(device.err().contains("not a regular file"), device::toString);
         final Path file = Files.createFile(folder.resolve("file"));
         final CommandRun below = CommandRun.of("tune", "ipc", "--name", file + "/profile");
         assertEquals(1, below.exitCode());

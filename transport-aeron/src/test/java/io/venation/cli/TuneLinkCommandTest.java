@@ -40,14 +40,19 @@ final class TuneLinkCommandTest {
                         ReceiveLimits.TERM_LENGTH_PROPERTY,
                         "1024m",
                         ReceiveLimits.MEMORY_PROPERTY,
-                        "6144m",
-                        "keep",
-                        "4559g"),
+                        "6144m"),
                 settings);
         for (final String key : settings.stringPropertyNames()) {
             assertTrue(run.out().matches("(?s).*# [^\n]+\n\\Q" + key + "\\E=.*"), key + " has no reason: " + run);
         }
+        assertTrue(run.out().contains("\n#keep=4559g\n"), run::toString);
         assertTrue(run.out().contains("\n#parity=10\n"), run::toString);
+    }
+
+    @Test
+    void shouldAdviseShorterTermsOnlyIfTheDriverUsesSharedMemory() {
+        assertTrue(TuneLinkCommand.remedy(1L << 30, 1 << 30, 80_000_000).contains("=67108864 for"));
+        assertTrue(TuneLinkCommand.remedy(64 << 20, 1 << 30, 80_000_000).contains("temporary directory"));
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -175,8 +176,11 @@ public final class Profile {
             return Profile.class.getResourceAsStream(name + ENDING);
         }
         final Path own = file(name);
-        return Files.newInputStream(
-                name.contains("/") || Files.exists(own) ? own : SYSTEM_DIRECTORY.resolve(name + ENDING));
+        final Path file = name.contains("/") || Files.exists(own) ? own : SYSTEM_DIRECTORY.resolve(name + ENDING);
+        if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
+            throw new IOException(file + " is not a regular file"); // a second reader of a pipe would get nothing
+        }
+        return Files.newInputStream(file);
     }
 
     /** Returns the problem of a value, or null. */

@@ -23,6 +23,7 @@ public final class ProfileSearch {
     private static final double GAIN = 1.03;
 
     private static final long SHORTEST_NS = 1_000_000;
+    private static final String NOT_MEASURED = "not measured, because the time was over";
 
     /** Measures a profile. */
     @FunctionalInterface
@@ -88,6 +89,9 @@ public final class ProfileSearch {
             best = choose(best, choice.getKey(), others(best, choice.getKey(), choice.getValue()), reasons);
             progress.accept(choice.getKey() + ": " + reasons.get(choice.getKey()));
         }
+        if (best == first && reasons.containsValue(NOT_MEASURED)) {
+            return new Result(first, reasons, "There was no time to measure all keys, so the values are the default.");
+        }
         if (best == first) {
             return new Result(first, reasons, "No value was clearly faster than that of the default profile.");
         }
@@ -118,7 +122,7 @@ public final class ProfileSearch {
         values.forEach(value -> profiles.add(current.with(key, value)));
         final double[][] speeds = measure(profiles, ROUNDS);
         if (speeds == null) {
-            reasons.put(key, "not measured, because the time was over");
+            reasons.put(key, NOT_MEASURED);
             return current;
         }
         final List<String> parts = new ArrayList<>();

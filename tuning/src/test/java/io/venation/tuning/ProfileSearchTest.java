@@ -69,5 +69,7 @@ final class ProfileSearchTest {
         assertSame(DEFAULT, result.profile());
         assertEquals("not measured, because the time was over", result.reasons().get(Key.BATCH));
         assertTrue(nowNs <= 100 * SECOND, nowNs + " ns");
+        final String summary = search(6 * SECOND, profile -> 2).summary();
+        assertTrue(summary.startsWith("There was no time"), summary);
     }
 }
