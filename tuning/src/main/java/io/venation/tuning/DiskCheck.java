@@ -36,14 +36,17 @@ public final class DiskCheck {
         final FileStore store = Files.getFileStore(directory);
         final long[] durationsNs = new long[ROUNDS];
         final Path path = directory.resolve(".venation-doctor-" + System.nanoTime());
-        try (FileChannel file = FileChannel.open(
-                path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
+        // DELETE_ON_CLOSE would remove the name at once. ZFS and Btrfs do not force a file without a name.
+        final FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        try (file) {
             for (int i = 0; i < ROUNDS; i++) {
                 file.write(ByteBuffer.allocate(LENGTH));
                 final long startNs = System.nanoTime();
                 file.force(false);
                 durationsNs[i] = System.nanoTime() - startNs;
             }
+        } finally {
+            Files.delete(path);
         }
         return judge(directory, store.type(), durationsNs);
     }
