@@ -52,7 +52,7 @@ final class TestLauncher {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+AutoCreateSharedArchive",
                 "-XX:SharedArchiveFile=" + ARCHIVE,
-                "-Xlog:aot*=off,cds*=off",
+                "-Xlog:aot*=off,cds*=off:stderr",
                 "-cp",
                 LIB + "/*",
                 ofTests.getLast());

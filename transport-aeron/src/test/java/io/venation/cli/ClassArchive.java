@@ -98,7 +98,7 @@ final class ClassArchive {
                 directory.resolve("work").toString()));
         options.add("-XX:AOTCache=" + cache);
         options.addAll(TriedNode.COMPILE_ON_DEMAND);
-        options.add("-Xlog:aot*=off,cds*=off"); // the tests read all output
+        options.add("-Xlog:aot*=off,cds*=off:stderr"); // the tests read all output
         return options;
     }
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -154,6 +155,18 @@ class LauncherTest {
         final Outcome outcome = run(jdk, command.toArray(String[]::new));
         Files.delete(closed);
         assertTrue(outcome.out().contains("\n-XX:-UsePerfData\n"), outcome::toString);
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+    void shouldLetDoctorCheckTheInstalledKernels() throws Exception {
+        makeMaven("");
+        final Path jdk = makeJdk(temporary.resolve("jdk"), "25.0.1");
+        final Path library =
+                Files.createFile(Files.createDirectories(root.resolve("transport-aeron/target/lib/linux-x86_64"))
+                        .resolve("libvenation.so"));
+        final Outcome outcome = run(jdk, root.resolve("venation").toString(), "doctor");
+        assertTrue(outcome.out().contains("\n-Dvenation.native.library=" + library + "\n"), outcome::toString);
     }
 
     @Test

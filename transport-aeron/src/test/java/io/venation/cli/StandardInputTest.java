@@ -42,6 +42,22 @@ class StandardInputTest {
         assertEquals(1, roots.out().lines().count(), roots::toString);
     }
 
+    /** Without huge pages, this option makes the JVM print a warning. */
+    @Test
+    void shouldPrintNoWarningOfTheJvmWithTheData() throws Exception {
+        final CommandRun put = CommandRun.withInput(new byte[] {'a'}, "store", "put", "--store", store.toString(), "-");
+        final String root = put.out().lines().toList().getLast();
+        final CommandRun cat = Forked.run(
+                List.of(),
+                Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseLargePages"),
+                "store",
+                "cat",
+                "--store",
+                store.toString(),
+                root);
+        assertEquals("a", cat.out());
+    }
+
     private Forked put() throws Exception {
         return Forked.start(List.of(), Map.of(DefaultStore.VARIABLE, store.toString()), "store", "put", "-");
     }
