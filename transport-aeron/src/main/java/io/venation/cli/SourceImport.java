@@ -11,11 +11,15 @@ import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** Stores a file, a directory or standard input for the commands that take a PATH. */
 final class SourceImport {
     /** Describes PATH in the help of these commands. */
     static final String PATH = "A file or directory to store, or - for standard input.";
+
+    /** Time in which the JVM reports a signal, also on a busy machine. */
+    private static final long SIGNAL_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final SingleStoreCommand command;
     /** The file or directory; absent for standard input. */
@@ -70,7 +74,12 @@ final class SourceImport {
         while (writer.writeSome(input) >= 0) {
             progress.accept(writer.length());
         }
-        progress.accept(writer.length()); // an interrupted command must not store a part of the input
+        // Ctrl-C also ends the writer of a pipe. The input then ends before the JVM reports the signal.
+        final long endNs = System.nanoTime() + SIGNAL_DELAY_NS;
+        do {
+            Interruption.pause(endNs - System.nanoTime()); // can return early
+            Interruption.require();
+        } while (System.nanoTime() - endNs < 0);
         final long length = writer.length();
         return new FileTreeImporter.Stored(writer.finish(), false, length, 1);
     }
