@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -34,6 +35,8 @@ public final class FileTreeRestorer {
     private static final int BATCH_COUNT = 16;
     private static final long ROOM_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int ROOT_FILE_MODE = 0644;
+    /** FAT rounds the time of a file to so many seconds. */
+    private static final int TIME_STEP_SECONDS = 2;
 
     private final ObjectReader files;
     private final DirectoryReader directories;
@@ -44,6 +47,8 @@ public final class FileTreeRestorer {
     private final Deque<Level> levels = new ArrayDeque<>();
     private long byteCount;
     private long fileCount;
+    /** Whether the target contains the files of an earlier restore. */
+    private boolean isResumed;
 
     /** An open directory with its remaining entries, and the attributes that it gets at the end. */
     private record Level(byte[] path, DirectoryEntry.Directory directory, Iterator<DirectoryEntry> entries) {}
@@ -117,13 +122,13 @@ public final class FileTreeRestorer {
      *     stored file tree, or the target of an earlier restore of the same root that ended early.
      * @return the totals.
      * @throws FileTreeException if the target has entries, or if the file tree contains an ordered map, which cannot be
-     *     restored as a file; nothing was written then. Also if a write fails.
+     *     restored as a file; nothing was written then. Also if a write fails, or if a file of an earlier restore has changed.
      * @throws io.venation.object.ObjectDamageException if a frame is missing or damaged; earlier files stay.
      */
     public Restored restoreDirectory(final Digest root, final Path target) {
         new FileTreeCheck(directories, limits).require(root);
         final SourceMark origin = new SourceMark(root.toBytes(), false);
-        requireEmpty(target, origin);
+        isResumed = isResumed(target, origin);
         final Restored restored = restore(target, new byte[0], false, (tree, committer) -> {
             origin.mark(target);
             levels.clear();
@@ -145,15 +150,18 @@ public final class FileTreeRestorer {
         return restored;
     }
 
-    private static void requireEmpty(final Path target, final SourceMark origin) {
+    /** Returns whether the target has entries. Refuses it if they are not from a restore of the same root. */
+    private static boolean isResumed(final Path target, final SourceMark origin) {
         TemporaryFiles.removeAbandoned(target);
         try {
-            if (!SourceMark.isEmpty(target) && !origin.isMarked(target)) {
+            final boolean hasEntries = !SourceMark.isEmpty(target);
+            if (hasEntries && !origin.isMarked(target)) {
                 throw new FileTreeException(RawPath.printable(target)
                         + ": is not empty, and its files would mix with the restored ones: choose a new directory");
             }
+            return hasEntries;
         } catch (final NoSuchFileException e) {
-            // the restore creates it
+            return false; // the restore creates it
         } catch (final IOException e) {
             throw new FileTreeException(target, e);
         }
@@ -200,6 +208,9 @@ public final class FileTreeRestorer {
                     throw new FileTreeException(RawPath.printable(path) + ": its root has " + files.length()
                             + " bytes, but its directory entry has " + file.length());
                 }
+                if (isResumed) {
+                    requireUnchanged(tree, path, file);
+                }
                 writeFile(tree, committer, path, file.length(), file.mode(), FileTime.from(file.modified()));
             }
             case final DirectoryEntry.Directory directory -> {
@@ -209,6 +220,21 @@ public final class FileTreeRestorer {
             case DirectoryEntry.Tree _ -> throw new AssertionError("there was none before");
             case final DirectoryEntry.Link link ->
                 tree.deferLink(path, link.text().bytes(), FileTime.from(link.modified()));
+        }
+    }
+
+    /** An earlier restore can have written the file, and a user can have changed it since. */
+    private static void requireUnchanged(final TargetFileTree tree, final byte[] path, final DirectoryEntry.File file)
+            throws IOException {
+        final BasicFileAttributes there = tree.attributes(path);
+        if (there != null
+                && (there.size() != file.length()
+                        || there.lastModifiedTime()
+                                .toInstant()
+                                .minusSeconds(TIME_STEP_SECONDS)
+                                .isAfter(file.modified()))) {
+            throw new FileTreeException(
+                    RawPath.printable(path) + ": has changed since an earlier restore: move it away first");
         }
     }
 

@@ -64,7 +64,7 @@ public final class SourcePaths {
      * @param source bytes of the file's own name, which it keeps in a directory; empty if it has no name.
      * @return the real path of the directory, followed by the name.
      * @throws IOException   if the directory cannot be looked up.
-     * @throws FileTreeException if the file has no name in the directory.
+     * @throws FileTreeException if the file has no name in the directory, or the target cannot be a file.
      */
     public static Path fileTarget(final Path target, final byte[] source) throws IOException {
         final Path absolute = target.toAbsolutePath();
@@ -75,11 +75,19 @@ public final class SourcePaths {
             }
             return RawPath.resolve(absolute.toRealPath(), source);
         }
+        if (absolute.endsWith(".")) {
+            throw new FileTreeException("TARGET " + RawPath.printable(absolute.getParent())
+                    + " is not a directory: create it, or omit the slash");
+        }
         final String defect = RawPath.defect(name(absolute));
         if (defect != null) {
             throw new FileTreeException("TARGET " + RawPath.printable(target) + " " + defect + ": choose another name");
         }
-        return target(absolute.getParent()).resolve(absolute.getFileName());
+        final Path directory = target(absolute.getParent());
+        if (directory.equals(Path.of("/dev"))) { // /dev/stdout is a link, which the copy would replace
+            throw new FileTreeException("TARGET " + RawPath.printable(target) + " is in /dev: choose a regular file");
+        }
+        return directory.resolve(absolute.getFileName());
     }
 
     /**

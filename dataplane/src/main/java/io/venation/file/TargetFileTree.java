@@ -208,6 +208,12 @@ public final class TargetFileTree implements AutoCloseable {
         }
     }
 
+    /** Returns the attributes of an entry of the directory tree, or null if there is none. */
+    BasicFileAttributes attributes(final byte[] relative) throws IOException {
+        final Path path = RawPath.relative(below(checked(relative)));
+        return OpenDirectory.attributes(parent(path).place(path.getFileName()));
+    }
+
     public void deferLink(final byte[] relative, final byte[] text, final FileTime modified) throws IOException {
         final byte[] target = below(checked(relative));
         requireReplaceable(RawPath.relative(target));

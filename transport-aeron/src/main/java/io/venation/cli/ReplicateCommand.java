@@ -60,7 +60,12 @@ public final class ReplicateCommand implements VenationCommand {
     @Parameters(index = "0", paramLabel = "SOURCE", description = "A file or directory.")
     private Path source;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "TARGET", description = "The copy: a file or directory.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "TARGET",
+            converter = PathArgument.Target.class,
+            description = "The copy: a file or directory.")
     private Path target;
 
     @Option(

@@ -31,6 +31,7 @@ class StoreGetCommand extends SingleStoreCommand {
     @Parameters(
             index = "1",
             paramLabel = "TARGET",
+            converter = PathArgument.Target.class,
             description = "File or directory to write. A directory must be new or empty.")
     private Path target;
 

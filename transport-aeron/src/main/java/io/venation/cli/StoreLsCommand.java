@@ -50,9 +50,20 @@ final class StoreLsCommand extends SingleStoreCommand {
         new Snapshots(store, kernels(), suite.digestAlgorithm())
                 .list()
                 .forEach(snapshot -> names.put(snapshot.digest(), snapshot.name()));
-        store.roots().keySet().stream()
+        int missingCount = 0;
+        for (final Digest root : store.roots().keySet().stream()
                 .sorted(Comparator.comparing(Digest::toString))
-                .forEach(root -> print(store, root, Optional.ofNullable(names.get(root))));
+                .toList()) {
+            final Optional<String> kind = names.containsKey(root)
+                    ? Optional.of("snapshot")
+                    : StoredPath.findKind(store, root).map(found -> found.name().toLowerCase(Locale.ROOT));
+            missingCount += kind.isEmpty() ? 1 : 0;
+            print(root, kind.orElse("missing"), Optional.ofNullable(names.get(root)));
+        }
+        if (missingCount > 0) {
+            throw new CommandFailure("missing roots: " + missingCount
+                    + ". Check the store: venation store verify --store " + location());
+        }
         return VenationMain.EXIT_OK;
     }
 
@@ -101,10 +112,7 @@ final class StoreLsCommand extends SingleStoreCommand {
     }
 
     /** Prints a root. A snapshot has a name. */
-    private void print(final StoreView store, final Digest root, final Optional<String> name) {
-        final String kind = name.isPresent()
-                ? "snapshot"
-                : StoredPath.kind(store, root).name().toLowerCase(Locale.ROOT);
+    private void print(final Digest root, final String kind, final Optional<String> name) {
         if (json()) {
             final Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("root", root.toString());

@@ -12,8 +12,6 @@ import io.venation.security.KeyDirectory;
 import io.venation.session.NodeConnections;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
-import io.venation.store.StoreReader;
-import io.venation.store.VerifyPolicy;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -82,7 +80,7 @@ final class StoreServeCommand extends SingleStoreCommand {
     int run() throws IOException {
         final Suite suite = suite();
         // report an unusable store now, not to the first peer
-        new StoreReader(directory(), kernels(), VerifyPolicy.NEVER).close();
+        stores().recoveredReader(directory()).close();
         final KeyDirectory keys = network.keys(listen, "read all of it");
         final ServeOptions options = new ServeOptions(
                 directory(),

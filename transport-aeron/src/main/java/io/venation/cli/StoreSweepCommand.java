@@ -100,8 +100,8 @@ final class StoreSweepCommand extends SingleStoreCommand {
                 @Override
                 public void onDamage(final Digest digest, final FrameFault fault) {
                     throw new CommandFailure("frame " + digest + ": " + fault.sentence()
-                            + ". Nothing was freed, because the frames below it are unknown. Repair it with"
-                            + " 'venation store verify --repair-from SOURCE' or store its files again, or unpin root "
+                            + ". Nothing was freed, because the frames below it are unknown. Run 'venation store verify'"
+                            + " with --repair-from SOURCE, or store the files again after it, or unpin root "
                             + root + " with 'venation store rm'");
                 }
             });

@@ -16,6 +16,7 @@ import io.venation.store.StoreView;
 import java.lang.foreign.Arena;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -94,12 +95,14 @@ record StoredPath(String text, String object, List<ByteName> names) {
      * Returns the kind that the frame of a root declares. The frame is not verified here, but when the object is read.
      */
     static RootKind kind(final FrameSource source, final Digest root) {
+        return findKind(source, root).orElseThrow(() -> new CommandFailure(root + ": not in the store"));
+    }
+
+    /** Returns the same as {@link #kind}, or nothing if the frame is missing. */
+    static Optional<RootKind> findKind(final FrameSource source, final Digest root) {
         try (Arena arena = Arena.ofConfined()) {
             final long frame = source.get(write(root, arena));
-            if (frame == FrameSource.NOT_FOUND) {
-                throw new CommandFailure(root + ": not in the store");
-            }
-            return RootKind.of(frame);
+            return frame == FrameSource.NOT_FOUND ? Optional.empty() : Optional.of(RootKind.of(frame));
         }
     }
 

@@ -147,7 +147,7 @@ public final class VenationMain implements Runnable {
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setOut(new PrintWriter(printed))
                 .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
-                .registerConverter(Path.class, RawText::path)
+                .registerConverter(Path.class, PathArgument::convert)
                 .setExecutionStrategy(parsed -> {
                     if (verbose) {
                         System.setProperty(LOG_LEVEL, "info");

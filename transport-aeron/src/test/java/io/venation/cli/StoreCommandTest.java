@@ -3,9 +3,12 @@ package io.venation.cli;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.venation.file.FileTreeException;
+import io.venation.file.SourcePaths;
 import io.venation.object.ReferenceKind;
 import io.venation.receipt.Digest;
 import io.venation.transfer.TestTree;
@@ -129,6 +132,19 @@ class StoreCommandTest {
         assertEquals(MARK, Files.readString(folder.resolve("small")));
         assertEquals("stays", Files.readString(folder.resolve("other")));
         failed("choose TARGET/NAME", "get", put(tree.resolve("sub dir/small")), folder.toString());
+    }
+
+    @Test
+    void shouldRefuseTargetsThatTheUserCannotMean() throws IOException {
+        final String root = put(tree);
+        failed("is not a directory", "get", root + "/sub dir/small", work + "/new/");
+        assertEquals(0, run("get", root, work + "/new/").exitCode());
+        assertEquals(0, run("get", root + "/sub dir/small", work + "/new/").exitCode());
+        assertEquals(MARK, Files.readString(work.resolve("new/small")));
+        final CommandRun empty = run("get", root, "");
+        assertTrue(empty.err().contains("must not be empty"), empty::toString);
+        assertEquals(2, run("put", "").exitCode());
+        assertThrows(FileTreeException.class, () -> SourcePaths.fileTarget(Path.of("/dev/stdout"), new byte[0]));
     }
 
     @Test
@@ -258,6 +274,10 @@ class StoreCommandTest {
         failed(small, "get", root, work.resolve("copy").toString());
         assertFalse(Files.exists(work.resolve("copy/sub dir/small")));
         failed(small, "sweep");
+        final CommandRun roots = run("ls");
+        assertEquals(1, roots.exitCode());
+        assertTrue(
+                roots.out().contains(small + " missing") && roots.out().contains(root + " directory"), roots::toString);
         assertEquals(small, put(tree.resolve("sub dir/small")), "putting it again repairs it");
         assertEquals(0, run("verify").exitCode());
         assertEquals(0, run("get", root, work.resolve("copy").toString()).exitCode());

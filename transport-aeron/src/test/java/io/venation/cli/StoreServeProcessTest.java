@@ -19,6 +19,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -227,6 +228,21 @@ final class StoreServeProcessTest {
             final Map<String, Object> rest = json(sync(target, root, "--json"));
             assertTrue((int) rest.get("frames_shared") >= there, rest.toString());
             assertRestores(target);
+            assertTrue(serve.process().isAlive());
+        }
+    }
+
+    @Test
+    void shouldStartAfterAWriterWasKilled() throws Exception {
+        final Path small = folder.resolve("small");
+        try (Forked put = Forked.start(List.of(), Map.of(), "store", "put", "--store", small.toString(), "-")) {
+            final byte[] bytes = new byte[4_000_000];
+            new SplittableRandom(1).nextBytes(bytes);
+            put.process().getOutputStream().write(bytes); // more than a pipe holds, so the store is open afterwards
+            put.process().toHandle().destroyForcibly();
+            put.process().waitFor();
+        }
+        try (Forked serve = serve(small)) {
             assertTrue(serve.process().isAlive());
         }
     }

@@ -26,6 +26,8 @@ import io.venation.transfer.TreeComparison;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -258,6 +260,19 @@ class FileTreeStoreTest {
         assertThrows(IllegalStateException.class, () -> failing.restoreDirectory(root, target));
         Files.writeString(target.resolve(".venation-0123456789abcdef-record"), "");
         Files.writeString(target.resolve(".venation-0123456789abcdef-7.part"), "half of it");
+        for (final int length : new int[] {1, 50_000}) {
+            final Path edited = Files.write(target.resolve("a"), new byte[length]);
+            final Instant modified =
+                    Files.getLastModifiedTime(source.resolve("a")).toInstant();
+            Files.setLastModifiedTime(edited, FileTime.from(modified.plusSeconds(length)));
+            assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(root, target));
+            assertArrayEquals(new byte[length], Files.readAllBytes(edited));
+        }
+        Files.copy(
+                source.resolve("a"),
+                target.resolve("a"),
+                StandardCopyOption.COPY_ATTRIBUTES,
+                StandardCopyOption.REPLACE_EXISTING);
         restorer.restoreDirectory(root, target);
         TreeComparison.assertSameContents(source, target, "second try");
     }
