@@ -39,8 +39,6 @@ final class ShortAnswer extends RuntimeException {
         if (location != null) {
             headers.set("Location", location);
         }
-        if (SiteRequest.start(exchange, status, text.length)) {
-            exchange.getResponseBody().write(text);
-        }
+        SiteRequest.send(exchange, status, text);
     }
 }

@@ -81,6 +81,16 @@ final class SiteRequest {
         return hasContent;
     }
 
+    /** Sends the status, the headers and a short content. The caller closes the exchange. */
+    static void send(final HttpExchange exchange, final int status, final byte[] content) throws IOException {
+        if (start(exchange, status, content.length)) {
+            exchange.getResponseBody().write(content);
+            // If the write fails only in close, the JDK's server ignores the failure, and counts the connection for
+            // ever.
+            exchange.getResponseBody().flush();
+        }
+    }
+
     /**
      * Answers the request.
      *
@@ -244,6 +254,7 @@ final class SiteRequest {
                 position += count;
                 read(file, position, range.end(), block);
             }
+            exchange.getResponseBody().flush(); // see send
         }
     }
 

@@ -236,9 +236,7 @@ public final class StatusPage implements AutoCloseable {
                     .set(
                             "Content-Security-Policy",
                             "default-src 'self'; script-src 'unsafe-inline'; style-src 'unsafe-inline'");
-            if (SiteRequest.start(exchange, code, bytes.length)) {
-                exchange.getResponseBody().write(bytes);
-            }
+            SiteRequest.send(exchange, code, bytes);
         }
     }
 

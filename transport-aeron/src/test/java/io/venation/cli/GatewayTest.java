@@ -234,6 +234,29 @@ final class GatewayTest {
         }
     }
 
+    /** The server has 512 places for connections. */
+    @ParameterizedTest
+    @CsvSource({
+        "GET, 127.0.0.1, /other",
+        "GET, my-site.localhost, /a.css",
+        "HEAD, my-site.localhost, /a.css",
+        "GET, my-site.localhost, /other"
+    })
+    void shouldForgetConnectionsThatTheClientHasReset(final String method, final String host, final String target)
+            throws IOException {
+        for (int i = 0; i < 1_000; i++) {
+            try (Socket socket = new Socket("127.0.0.1", port)) {
+                socket.setSoLinger(true, 0);
+                socket.getOutputStream()
+                        .write((method + " " + target + " HTTP/1.1\r\nHost: " + host + ":" + port + "\r\n\r\n")
+                                .getBytes(ISO_8859_1));
+            }
+            if (i % 20 == 19) { // also keeps the queue of the listener short
+                assertTrue(request(method, host + ":" + port, target).status() < 500);
+            }
+        }
+    }
+
     private static Response get(final String host, final String target, final String... headers) throws IOException {
         return request("GET", host + ".localhost:" + port, target, headers);
     }
