@@ -8,6 +8,8 @@ import java.util.concurrent.CompletableFuture;
 final class FrameRestore {
     /** Time between two attempts to replace a frame. */
     private static final long RETRY_MS = 60_000;
+    /** A public node gives up only after so many attempts, because the guest with the last copy can be away. */
+    private static final int GUEST_ATTEMPTS = 10;
 
     private final NetworkStore store;
     private final VenationNode owner;
@@ -26,27 +28,31 @@ final class FrameRestore {
 
     /** Replaces a frame. */
     void run(final Digest frame) {
+        run(frame, 1);
+    }
+
+    private void run(final Digest frame, final int attempt) {
         if (damaged.all().contains(frame)) {
             store.read(frame, bytes -> {
                 if (bytes == null) {
-                    store.readExtraCopy(frame, copy -> finish(frame, copy));
+                    store.readExtraCopy(frame, copy -> finish(frame, copy, attempt));
                 } else {
-                    finish(frame, bytes);
+                    finish(frame, bytes, attempt);
                 }
             });
         }
     }
 
-    private void finish(final Digest frame, final byte[] bytes) {
+    private void finish(final Digest frame, final byte[] bytes, final int attempt) {
         if (bytes == null) {
-            runLater(frame);
+            runLater(frame, attempt);
         } else {
             store.replace(frame, bytes);
         }
     }
 
     /** Tries again later, unless no other member of the network can have the frame. */
-    private void runLater(final Digest frame) {
+    private void runLater(final Digest frame, final int attempt) {
         final List<Digest> holders = store.holders(frame);
         final List<CompletableFuture<Long>> answers = holders.stream()
                 .filter(holder -> !holder.equals(owner.id().digest()) && owner.addressOf(holder) != null)
@@ -55,7 +61,7 @@ final class FrameRestore {
         CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
                 .thenRun(() -> thread.run(() -> {
                     if (!holders.isEmpty()
-                            && !store.awaitsGuests()
+                            && (owner.admission() == null || attempt >= GUEST_ATTEMPTS)
                             && answers.stream()
                                     .allMatch(answer -> Long.valueOf(1).equals(answer.join()))) {
                         damaged.remove(frame);
@@ -63,7 +69,7 @@ final class FrameRestore {
                                 + " was damaged, and no other node has a copy. Find the files that need it:"
                                 + " venation store verify --store HOST:PORT");
                     } else {
-                        thread.after(RETRY_MS, () -> run(frame));
+                        thread.after(RETRY_MS, () -> run(frame, attempt + 1));
                     }
                 }));
     }

@@ -4,6 +4,7 @@ import io.venation.codec.node.AdmittedEncoder;
 import io.venation.codec.node.FrameListEncoder;
 import io.venation.codec.node.FramesReadDecoder;
 import io.venation.codec.node.GetFrameDecoder;
+import io.venation.codec.node.GetProvisionalDecoder;
 import io.venation.codec.node.GetStateDecoder;
 import io.venation.codec.node.GetWorkDecoder;
 import io.venation.codec.node.ListFramesDecoder;
@@ -28,6 +29,7 @@ import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -36,7 +38,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
@@ -60,8 +61,6 @@ final class GuestAdmission {
 
     /** Frames in a part of a list. */
     static final int LIST_LIMIT = 1_024;
-    /** See {@link #share}. */
-    private static final int SHARE_PAUSE = 9;
     /** Pause after a wrong proof. A check takes microseconds, but a connection could ask for very many. */
     private static final long REFUSAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -82,7 +81,7 @@ final class GuestAdmission {
     /** Frames that some guests should send now. */
     private final Set<Digest> requested = ConcurrentHashMap.newKeySet();
 
-    private final Object shared = new Object();
+    private final GuestShare share = new GuestShare();
     /** Changes the ledger, so that it has a beacon for this day. */
     private CompletableFuture<Outcome> change = CompletableFuture.completedFuture(null);
 
@@ -160,13 +159,19 @@ final class GuestAdmission {
                 try {
                     return isGuest(from)
                             && !(isForLedger(header) && isUser(node)) // it needs the latest state
-                            && answerGuest(from, output, message, length, header);
+                            && answerGuest(node, output, message, length, header);
                 } catch (final CompletionException e) {
                     throw new IOException("the node is closed", e);
                 }
             }
         }
         return true;
+    }
+
+    /** Returns whether a message is the one with which a stranger begins its visit. */
+    static boolean isFirstRequest(final DirectBuffer message) {
+        return Requests.isRequest(message)
+                && new MessageHeaderDecoder().wrap(message, 0).templateId() == GetWorkDecoder.TEMPLATE_ID;
     }
 
     private static boolean isForLedger(final MessageHeaderDecoder header) {
@@ -180,18 +185,26 @@ final class GuestAdmission {
     }
 
     private boolean answerGuest(
-            final NodeId from,
+            final TrustedNode node,
             final MessageOutput output,
             final DirectBuffer message,
             final int length,
             final MessageHeaderDecoder header)
             throws IOException {
+        final NodeId from = node.id();
         switch (header.templateId()) {
-            case GetStateDecoder.TEMPLATE_ID -> sendState(output);
+            case GetStateDecoder.TEMPLATE_ID -> sendState(from.digest(), output);
+            case GetProvisionalDecoder.TEMPLATE_ID -> { // `ledger get` and `ledger scan` ask for these first
+                if (node.allows(Permission.Kind.OPERATE, "")) {
+                    return false;
+                }
+                Requests.sendInParts(
+                        output, ProvisionalRequests.encode(new NodeClient.ProvisionalEntries(0, new TreeMap<>())));
+            }
             case GetFrameDecoder.TEMPLATE_ID -> {
                 final GetFrameDecoder request = new GetFrameDecoder().wrapAndApplyHeader(message, 0, header);
                 final Digest frame = NodeClient.digest(request::getDigest);
-                Requests.sendStateFrame(output, share(() -> ledger.ownFrame(frame)));
+                Requests.sendStateFrame(output, share.run(from.digest(), () -> ledger.ownFrame(frame)));
             }
             case ReadFramesDecoder.TEMPLATE_ID -> {
                 final ReadFramesDecoder request = new ReadFramesDecoder().wrapAndApplyHeader(message, 0, header);
@@ -204,7 +217,7 @@ final class GuestAdmission {
             case FramesReadDecoder.TEMPLATE_ID -> {
                 final List<Digest> sent = FrameAnswer.digests(message, length);
                 if (sent.isEmpty() || !requested.containsAll(sent)) {
-                    throw new IOException("a guest has sent a frame that this node has not requested");
+                    return false; // it is late, or part of an upload of a guest with the permission to write
                 }
                 store.messages().receiveFromGuest(from.digest(), output, message, length);
             }
@@ -215,13 +228,13 @@ final class GuestAdmission {
         return true;
     }
 
-    private void sendList(final Digest guest, final MessageOutput output, final Digest after) {
+    private void sendList(final Digest guest, final MessageOutput output, final Digest after) throws IOException {
         if (store == null) {
             Requests.fail(output, "the node does not use the store of the network");
             return;
         }
-        final List<Digest> frames =
-                share(() -> store.list(Guests.page(guest), after, LIST_LIMIT).join());
+        final List<Digest> frames = share.run(
+                guest, () -> store.list(Guests.page(guest), after, LIST_LIMIT).join());
         copies.put(guest, output);
         final byte[] digests = FrameMessages.encode(frames);
         Requests.send(
@@ -286,16 +299,6 @@ final class GuestAdmission {
         }
     }
 
-    /** Runs an action for which the thread of the ledger or the store works. All guests together get up to a tenth of its time. */
-    private <T> T share(final Supplier<T> action) {
-        synchronized (shared) {
-            final long startNs = System.nanoTime();
-            final T result = action.get();
-            LockSupport.parkNanos(SHARE_PAUSE * (System.nanoTime() - startNs));
-            return result;
-        }
-    }
-
     private void sendWork(final MessageOutput output) {
         final Beacon latest = beacons.stream().findFirst().orElse(NONE);
         final byte[] digests = FrameMessages.encode(List.of(network, latest.head()));
@@ -328,8 +331,8 @@ final class GuestAdmission {
         }
     }
 
-    private void sendState(final MessageOutput output) {
-        final StateProof proof = share(ledger::proof);
+    private void sendState(final Digest guest, final MessageOutput output) throws IOException {
+        final StateProof proof = share.run(guest, ledger::proof);
         if (proof == null) {
             Requests.fail(output, "the node has not read the ledger yet. Try again");
         } else {

@@ -67,9 +67,6 @@ final class NetworkStore implements FrameHost, StoreAccess {
     /** Time for a new node to copy the ledger. */
     static final long START_NS = TimeUnit.SECONDS.toNanos(20);
 
-    /** Time in which the guests of the last run return. */
-    private static final long GUESTS_NS = TimeUnit.MINUTES.toNanos(3);
-
     /** Most shards whose wanted frames this node reads at a time. Their digests are on the heap meanwhile. */
     private static final int MARK_READER_LIMIT = 8;
 
@@ -364,11 +361,6 @@ final class NetworkStore implements FrameHost, StoreAccess {
         } else {
             guests.fetch(transfers, frame, then);
         }
-    }
-
-    /** Returns whether guests can have extra copies, but may not have returned since the start of this node. */
-    boolean awaitsGuests() {
-        return owner.admission() != null && System.nanoTime() - openedNs < GUESTS_NS;
     }
 
     /** Replaces a damaged frame on this disk. */

@@ -254,10 +254,10 @@ public final class VenationNode implements AutoCloseable {
                     errors);
             context.copies.ifPresent(store::setCopies);
         }
-        ledgerStarted.countDown();
         if (context.admitsGuests) {
             admission = new GuestAdmission(network, ledger, store, thread, epochClock, context.proofBits);
         }
+        ledgerStarted.countDown();
         final Invitation entry = directory.entry();
         if (entry != null) {
             visitor = new Visitor(entry, directory, id, context.proofBits, errors);
@@ -336,6 +336,9 @@ public final class VenationNode implements AutoCloseable {
             final TrustedNode from, final MessageOutput output, final DirectBuffer message, final int length)
             throws IOException {
         await(started);
+        if (context.admitsGuests && GuestAdmission.isFirstRequest(message)) {
+            await(ledgerStarted); // otherwise the node would answer that its network is not public
+        }
         final GuestAdmission current = admission;
         if (current != null
                 && Requests.isRequest(message)

@@ -108,14 +108,26 @@ final class Visitor implements AutoCloseable {
                 + copies.count() + " frames";
     }
 
-    /** Returns the nonce of a proof. Works for it if the last proof is for another beacon. */
-    private long nonce(final NodeClient.Work work) throws IOException {
-        final byte[] last = proof == null ? directory.state(PROOF) : proof;
-        if (last != null && Digest.read(last, 0).equals(work.beacon())) {
-            return ByteBuffer.wrap(last).getLong(ReceiptLayout.DIGEST_LENGTH);
+    /** Returns the proof of an earlier run, or null if there is none or its file is damaged. */
+    private byte[] savedProof() {
+        try {
+            return directory.state(PROOF);
+        } catch (final IOException e) {
+            return null;
         }
+    }
+
+    /** Returns the nonce of a proof. Works for it if the last proof is for another beacon or another key. */
+    private long nonce(final NodeClient.Work work) throws IOException {
         final ProofOfWork proofs = new ProofOfWork(Kernels.select(), work.network(), zeroBits, ProofOfWork.BATCH_COUNT);
         proofs.open(work.beacon(), self);
+        final byte[] last = proof == null ? savedProof() : proof;
+        if (last != null && Digest.read(last, 0).equals(work.beacon())) {
+            final long lastNonce = ByteBuffer.wrap(last).getLong(ReceiptLayout.DIGEST_LENGTH);
+            if (proofs.check(lastNonce) != null) {
+                return lastNonce;
+            }
+        }
         status = () -> String.format(
                 Locale.ROOT,
                 "works to be a guest of %s: %,d attempts, about %,d are necessary",

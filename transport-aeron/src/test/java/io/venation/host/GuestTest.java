@@ -29,13 +29,22 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -157,6 +166,7 @@ final class GuestTest {
             final StateProof proof = client.state(true);
             assertEquals(first.network(), proof.certificate().statement().network());
             assertArrayEquals(VALUE, new CertifiedMap(proof.state(), client::frame).get(KEY));
+            assertEquals(Map.of(), client.provisional().values());
         }
     }
 
@@ -192,6 +202,14 @@ final class GuestTest {
                         .join();
                 assertArrayEquals(value, new CertifiedMap(client.state(true).state(), client::frame).get(KEY));
             }
+        }
+        try (DistributedCAM store =
+                DistributedCAM.connect(first.address(), null, directory("guest").keys())) {
+            final ObjectWriter writer = new ObjectWriter(store);
+            writer.write(KEY, 0, KEY.length);
+            final Digest root = writer.finish();
+            NetworkStoreTest.pin(store, root);
+            assertTrue(store.roots().containsKey(root));
         }
     }
 
@@ -235,6 +253,54 @@ final class GuestTest {
         final String refusal =
                 assertThrows(IOException.class, () -> launchGuest(first)).getMessage();
         assertTrue(refusal.startsWith("this network is not public"), refusal);
+    }
+
+    @Test
+    void shouldWorkAgainIfTheSavedProofIsUseless() throws Exception {
+        final VenationNode first = launchPublic();
+        visit(first);
+        directory("guest").keys().rotate();
+        visit(first);
+        final Path proof;
+        try (Stream<Path> files = Files.walk(folder.resolve("guest"))) {
+            proof = files.filter(file -> file.getFileName().toString().startsWith("proof"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+        Files.writeString(proof, "damaged");
+        visit(first);
+    }
+
+    private void visit(final VenationNode entry) throws Exception {
+        try (VenationNode guest = launchGuest(entry)) {
+            while (!guest.status().join().access().startsWith("guest of ")) {
+                TimeUnit.MILLISECONDS.sleep(10);
+            }
+        }
+    }
+
+    /** The thread of a connection still waits after the guest has connected again. */
+    @Test
+    void shouldLimitTheWaitingRequestsOfEachGuest() throws Exception {
+        final GuestShare share = new GuestShare();
+        final Digest guest = new Digest(1, 2, 3, 4);
+        final CompletableFuture<String> answer = new CompletableFuture<>();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            final CompletionService<String> results = new ExecutorCompletionService<>(threads);
+            try {
+                for (int i = 0; i <= GuestAdmission.CLIENT_LIMIT; i++) {
+                    results.submit(() -> share.run(guest, answer::join));
+                }
+                assertThrows(ExecutionException.class, results.take()::get);
+                results.submit(() -> share.run(new Digest(5, 6, 7, 8), answer::join));
+            } finally {
+                answer.complete("list");
+            }
+            for (int i = 0; i <= GuestAdmission.CLIENT_LIMIT; i++) {
+                assertEquals("list", results.take().get());
+            }
+        }
+        assertEquals("again", share.run(guest, () -> "again"));
     }
 
     @Test
