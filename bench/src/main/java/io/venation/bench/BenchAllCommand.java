@@ -128,7 +128,12 @@ public final class BenchAllCommand implements VenationCommand {
             line("");
             line("$ venation bench " + other);
             final List<String> lines = new ArrayList<>();
-            isComplete &= run(other, List.of(), lines);
+            final String cause = others == null && other.equals("link") ? EmulatedLine.unavailabilityCause() : null;
+            if (cause == null) {
+                isComplete &= run(other, List.of(), lines);
+            } else {
+                lines.add("skipped: " + cause);
+            }
             lines.forEach(this::line);
             outputs.put("venation bench " + other, String.join("\n", lines));
             write(results, outputs); // an interruption loses only the running benchmark

@@ -1,5 +1,6 @@
 package io.venation.bench;
 
+import io.venation.bench.Series.Topic;
 import io.venation.cli.Console;
 import io.venation.cli.Json;
 import io.venation.cli.VenationCommand;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -24,13 +26,14 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "The command compares the ratio of each figure, or its value if it is only a baseline. A difference exceeds the"
-                    + " noise if the two intervals do not overlap.",
+                    + " noise if the two intervals do not overlap. The column \"of value\" has the change of the figure itself,"
+                    + " because a profile also changes the baseline.",
             "",
             "Example:",
             "  venation bench compare before after"
         })
 public final class BenchCompareCommand implements VenationCommand {
-    private static final String FORMAT = "%-52s %-26s %-26s %8s  %s";
+    private static final String FORMAT = "%-52s %-26s %-26s %8s %8s  %s";
 
     @Spec
     private CommandSpec spec;
@@ -50,9 +53,10 @@ public final class BenchCompareCommand implements VenationCommand {
     /**
      * Contains one figure of both runs.
      *
-     * @param isReliable whether both runs have enough JVMs for an interval.
+     * @param valueChange of the figure itself, without its baseline.
+     * @param isReliable  whether both runs have enough JVMs for an interval, and the same distance between the cores.
      */
-    record Difference(Series series, Spread before, Spread after, boolean isReliable) {
+    record Difference(Series series, Spread before, Spread after, double valueChange, boolean isReliable) {
         String name() {
             return series.name()
                     + (series.baseline() == null
@@ -62,11 +66,6 @@ public final class BenchCompareCommand implements VenationCommand {
 
         double change() {
             return after.median() / before.median() - 1;
-        }
-
-        boolean isOtherDistance() {
-            final double factor = after.median() / before.median();
-            return series.topic() == Series.Topic.DISTANCE && Math.min(factor, 1 / factor) < Results.NEAR_FACTOR;
         }
 
         boolean exceedsNoise() {
@@ -89,25 +88,28 @@ public final class BenchCompareCommand implements VenationCommand {
             }
         });
         final List<Difference> differences = differences(before, after);
-        if (differences.stream().anyMatch(difference -> !difference.isReliable())) {
+        if (Stream.of(before, after)
+                .flatMap(run -> run.series().stream())
+                .anyMatch(each -> each.jvmCount() < Spread.COUNT_MINIMUM)) {
             console.error("the noise of some figures is unknown, because fewer than " + Spread.COUNT_MINIMUM
                     + " JVMs of a run have usable rounds. Measure again with a larger --jvms");
         }
-        if (differences.stream().anyMatch(Difference::isOtherDistance)) {
-            console.error("the distance between the cores differs, which changes the ratios of throughput and latency");
+        if (before.topics().stream().anyMatch(topic -> isOtherDistance(before, after, topic))) {
+            console.error("the noise of some figures is unknown, because the distance between the cores differs");
         }
         if (json) {
             console.line(Json.of(
                     differences.stream().map(BenchCompareCommand::fields).toList()));
             return 0;
         }
-        console.line(FORMAT.formatted("", "A", "B", "change", ""));
+        console.line(FORMAT.formatted("", "A", "B", "change", "of value", ""));
         for (final Difference difference : differences) {
             console.line(FORMAT.formatted(
                     difference.name(),
                     difference.before(),
                     difference.after(),
                     String.format(Locale.ROOT, "%+.1f %%", 100 * difference.change()),
+                    String.format(Locale.ROOT, "%+.1f %%", 100 * difference.valueChange()),
                     difference.exceedsNoise() ? "exceeds the noise" : difference.isReliable() ? "" : "noise unknown"));
         }
         console.line(differences.stream().filter(Difference::exceedsNoise).count() + " of "
@@ -115,20 +117,32 @@ public final class BenchCompareCommand implements VenationCommand {
         return 0;
     }
 
-    /** Returns the figures that both runs have. */
+    /** Returns the figures that both runs have, except the distances, which describe the machine. */
     static List<Difference> differences(final Results before, final Results after) {
         final List<Difference> differences = new ArrayList<>();
         for (final Series a : before.series()) {
             final Series b = Results.find(after.series(), a.topic(), a.name());
-            if (b != null && (a.baseline() == null) == (b.baseline() == null)) {
+            if (b != null && a.topic() != Topic.DISTANCE && (a.baseline() == null) == (b.baseline() == null)) {
                 differences.add(new Difference(
                         a,
                         a.baseline() == null ? a.value() : a.ratio(),
                         b.baseline() == null ? b.value() : b.ratio(),
-                        Math.min(a.jvmCount(), b.jvmCount()) >= Spread.COUNT_MINIMUM));
+                        b.value().median() / a.value().median() - 1,
+                        Math.min(a.jvmCount(), b.jvmCount()) >= Spread.COUNT_MINIMUM
+                                && !isOtherDistance(before, after, a.topic())));
             }
         }
         return differences;
+    }
+
+    private static boolean isOtherDistance(final Results before, final Results after, final Topic topic) {
+        final Series a = Results.find(before.series(), Topic.DISTANCE, topic.distanceName());
+        final Series b = Results.find(after.series(), Topic.DISTANCE, topic.distanceName());
+        if (a == null || b == null) {
+            return false;
+        }
+        final double factor = b.value().median() / a.value().median();
+        return Math.min(factor, 1 / factor) < Results.NEAR_FACTOR;
     }
 
     private static Map<String, Object> fields(final Difference difference) {
@@ -137,7 +151,8 @@ public final class BenchCompareCommand implements VenationCommand {
         fields.put("a", Results.json(difference.before()));
         fields.put("b", Results.json(difference.after()));
         fields.put("change", Results.finite(difference.change()));
-        fields.put("exceeds_noise", difference.exceedsNoise());
+        fields.put("value_change", Results.finite(difference.valueChange()));
+        fields.put("exceeds_noise", difference.isReliable() ? difference.exceedsNoise() : null);
         return fields;
     }
 }

@@ -5,10 +5,12 @@ import io.venation.frame.LatticeFrame;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
+import io.venation.nativehash.SystemCipher;
 import io.venation.receipt.ReceiptChain;
 import io.venation.receipt.Suite;
 import io.venation.seal.FrameSealer;
 import io.venation.seal.FrameVerifier;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
@@ -94,8 +96,26 @@ record Stage(String name, String baseline, int frameCount, Runnable call) {
         return new Stage(ThroughputCommand.PEER + library + " digest", DIGEST, 1, benchmark::message);
     }
 
-    /** Encrypts a sealed frame as one datagram, with AES-256-GCM of the JDK. */
+    /** Encrypts a sealed frame as one datagram, with the library that streams use by default. */
     private static Runnable encryption() {
+        final SystemCipher library = SystemCipher.fastest();
+        if (library == null) {
+            return jdkEncryption();
+        }
+        final int length = SealedFrameLayout.STRIDE;
+        final long plain = Arena.global().allocate(length).address();
+        final long message = Arena.global()
+                .allocate(NONCE_LENGTH + length + TAG_BITS / Byte.SIZE)
+                .address();
+        final long key = library.newKey(plain); // zeros, which protect nothing
+        return () -> {
+            if (key == 0 || !library.encrypt(key, plain, length, message)) {
+                throw new CommandFailure(library + " cannot encrypt");
+            }
+        };
+    }
+
+    private static Runnable jdkEncryption() {
         final SecretKeySpec key = new SecretKeySpec(new byte[32], "AES");
         final ByteBuffer nonce = ByteBuffer.allocate(NONCE_LENGTH);
         final byte[] plain = new byte[SealedFrameLayout.STRIDE];

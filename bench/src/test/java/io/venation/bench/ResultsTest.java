@@ -119,10 +119,10 @@ final class ResultsTest {
         final Results near = join(10, 10, 10, 10, 9, 8);
         assertEquals(0.05, near.of(Topic.THROUGHPUT).getLast().ratio().median());
         assertFalse(near.verdict().contains("omit"), near.verdict());
-        assertTrue(BenchCompareCommand.differences(near, join(5, 5)).getLast().isOtherDistance());
-        assertFalse(BenchCompareCommand.differences(join(0, 1), join(5, 5))
-                .getLast()
-                .isOtherDistance());
+        final Results far = join(5, 5, 5, 5, 5, 5);
+        assertFalse(ofRatios(near, far).isReliable());
+        assertEquals(0, ofRatios(near, far).valueChange(), "only the baseline has changed");
+        assertTrue(ofRatios(join(0, 1, 0, 1, 0, 1), far).isReliable());
     }
 
     @Test
