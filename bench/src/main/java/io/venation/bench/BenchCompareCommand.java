@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,8 +28,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "The command compares the ratio of each figure, or its value if it is only a baseline. A difference exceeds the"
-                    + " noise if the two intervals do not overlap. The column \"of value\" has the change of the figure itself,"
-                    + " because a profile also changes the baseline.",
+                    + " noise if the two intervals do not overlap. The column \"value\" has the change of the measured value."
+                    + " Use it to compare profiles, because a profile also changes the baseline.",
             "",
             "Example:",
             "  venation bench compare before after"
@@ -53,7 +55,7 @@ public final class BenchCompareCommand implements VenationCommand {
     /**
      * Contains one figure of both runs.
      *
-     * @param valueChange of the figure itself, without its baseline.
+     * @param valueChange relative change of the measured value, without its baseline; 0.1 means 10 % more.
      * @param isReliable  whether both runs have enough JVMs for an interval, and the same distance between the cores.
      */
     record Difference(Series series, Spread before, Spread after, double valueChange, boolean isReliable) {
@@ -81,12 +83,15 @@ public final class BenchCompareCommand implements VenationCommand {
         final Console console = Console.of(spec);
         final Results before = Results.read(first);
         final Results after = Results.read(second);
-        before.machine().forEach((name, value) -> {
-            if (!Objects.equals(value, after.machine().get(name))) {
-                console.error(name + " differs: " + value + " in A, "
-                        + after.machine().get(name) + " in B");
+        final Set<String> facts = new LinkedHashSet<>(before.machine().keySet());
+        facts.addAll(after.machine().keySet());
+        for (final String name : facts) {
+            final String a = before.machine().getOrDefault(name, "unknown");
+            final String b = after.machine().getOrDefault(name, "unknown");
+            if (!Objects.equals(a, b)) {
+                console.error(name + " differs: " + a + " in A, " + b + " in B");
             }
-        });
+        }
         final List<Difference> differences = differences(before, after);
         if (Stream.of(before, after)
                 .flatMap(run -> run.series().stream())
@@ -102,7 +107,7 @@ public final class BenchCompareCommand implements VenationCommand {
                     differences.stream().map(BenchCompareCommand::fields).toList()));
             return 0;
         }
-        console.line(FORMAT.formatted("", "A", "B", "change", "of value", ""));
+        console.line(FORMAT.formatted("", "A", "B", "change", "value", ""));
         for (final Difference difference : differences) {
             console.line(FORMAT.formatted(
                     difference.name(),

@@ -14,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -128,7 +129,7 @@ public final class FileTreeRestorer {
     public Restored restoreDirectory(final Digest root, final Path target) {
         new FileTreeCheck(directories, limits).require(root);
         final SourceMark origin = new SourceMark(root.toBytes(), false);
-        isResumed = isResumed(target, origin);
+        isResumed = prepareTarget(target, origin);
         final Restored restored = restore(target, new byte[0], false, (tree, committer) -> {
             origin.mark(target);
             levels.clear();
@@ -150,8 +151,8 @@ public final class FileTreeRestorer {
         return restored;
     }
 
-    /** Returns whether the target has entries. Refuses it if they are not from a restore of the same root. */
-    private static boolean isResumed(final Path target, final SourceMark origin) {
+    /** Removes temporary files, and returns whether the target has entries. They must be from a restore of the same root. */
+    private static boolean prepareTarget(final Path target, final SourceMark origin) {
         TemporaryFiles.removeAbandoned(target);
         try {
             final boolean hasEntries = !SourceMark.isEmpty(target);
@@ -201,15 +202,15 @@ public final class FileTreeRestorer {
             final TargetFileTree tree, final FileCommitter committer, final Level level, final DirectoryEntry entry)
             throws IOException {
         final byte[] path = RawPath.below(level.path, entry.name().bytes());
+        if (isResumed) {
+            requireUnchanged(tree, path, entry);
+        }
         switch (entry) {
             case final DirectoryEntry.File file -> {
                 files.open(file.root());
                 if (files.length() != file.length()) {
                     throw new FileTreeException(RawPath.printable(path) + ": its root has " + files.length()
                             + " bytes, but its directory entry has " + file.length());
-                }
-                if (isResumed) {
-                    requireUnchanged(tree, path, file);
                 }
                 writeFile(tree, committer, path, file.length(), file.mode(), FileTime.from(file.modified()));
             }
@@ -223,16 +224,22 @@ public final class FileTreeRestorer {
         }
     }
 
-    /** An earlier restore can have written the file, and a user can have changed it since. */
-    private static void requireUnchanged(final TargetFileTree tree, final byte[] path, final DirectoryEntry.File file)
+    /** Refuses to replace what differs from the entry. A user can have changed it since the earlier restore. */
+    private static void requireUnchanged(final TargetFileTree tree, final byte[] path, final DirectoryEntry entry)
             throws IOException {
         final BasicFileAttributes there = tree.attributes(path);
-        if (there != null
-                && (there.size() != file.length()
-                        || there.lastModifiedTime()
-                                .toInstant()
-                                .minusSeconds(TIME_STEP_SECONDS)
-                                .isAfter(file.modified()))) {
+        final boolean isUnchanged = there == null
+                || switch (entry) {
+                    case final DirectoryEntry.File file ->
+                        there.size() == file.length()
+                                && Duration.between(there.lastModifiedTime().toInstant(), file.modified())
+                                                .abs()
+                                                .toSeconds()
+                                        <= TIME_STEP_SECONDS;
+                    case DirectoryEntry.Link _ -> there.isSymbolicLink();
+                    default -> there.isDirectory();
+                };
+        if (!isUnchanged) {
             throw new FileTreeException(
                     RawPath.printable(path) + ": has changed since an earlier restore: move it away first");
         }

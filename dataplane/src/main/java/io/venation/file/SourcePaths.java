@@ -75,7 +75,7 @@ public final class SourcePaths {
             }
             return RawPath.resolve(absolute.toRealPath(), source);
         }
-        if (absolute.endsWith(".")) {
+        if (absolute.endsWith(".")) { // the command line converts "out/" to "out/."
             throw new FileTreeException("TARGET " + RawPath.printable(absolute.getParent())
                     + " is not a directory: create it, or omit the slash");
         }

@@ -67,6 +67,7 @@ public final class DoctorCommand implements VenationCommand {
         final List<Finding> findings = new ArrayList<>(HostChecks.run());
         Kernels.report().forEach(line -> findings.add(kernel(line)));
         findings.add(leftovers(List.of(Path.of("/dev/shm"), Path.of(System.getProperty("java.io.tmpdir")))));
+        Interruption.defer(); // until the check has deleted its file
         findings.add(disk());
         final Console console = Console.of(spec);
         if (json) {

@@ -11,7 +11,8 @@ class RunningNodeOption extends NodeOption {
             names = "--at",
             paramLabel = "HOST:PORT",
             converter = HostPort.Converter.class,
-            description = "Address of another node, which must allow this one to `operate` (default: the node of DIR).")
+            description = "Address of another node, which must allow this one to `operate` (default: the node of DIR)."
+                    + " A guest needs no permission to read the ledger.")
     private HostPort at;
 
     /** Connects to the selected node. */

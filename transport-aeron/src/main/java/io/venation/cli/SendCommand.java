@@ -138,6 +138,9 @@ public final class SendCommand implements VenationCommand {
     }
 
     private int sendFiles(final Console console) throws IOException {
+        if (source.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "SOURCE must not be empty");
+        }
         final Path from = SourcePaths.existing(RawText.path(source));
         final FileTreeScan scan = FileTreeScan.of(from);
         final SessionEndpoint receiver = receiver(scan.frameLimit());

@@ -100,8 +100,9 @@ final class StoreSweepCommand extends SingleStoreCommand {
                 @Override
                 public void onDamage(final Digest digest, final FrameFault fault) {
                     throw new CommandFailure("frame " + digest + ": " + fault.sentence()
-                            + ". Nothing was freed, because the frames below it are unknown. Run 'venation store verify'"
-                            + " with --repair-from SOURCE, or store the files again after it, or unpin root "
+                            + ". Nothing was freed, because the frames below it are unknown. Repair it with"
+                            + " 'venation store verify --repair-from SOURCE'. Without a source, run 'venation store verify',"
+                            + " and then store its files again. Or unpin root "
                             + root + " with 'venation store rm'");
                 }
             });

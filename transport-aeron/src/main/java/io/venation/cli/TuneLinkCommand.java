@@ -80,11 +80,13 @@ final class TuneLinkCommand implements Callable<Integer> {
         print(
                 console,
                 "A stream has three terms, " + HostFacts.size(memoryBytes / 2)
-                        + ". Double this value if one address sends two streams.",
+                        + ". One address gets at most half of the memory below."
+                        + " Double the setting if one address sends two streams.",
                 ReceiveLimits.MEMORY_PROPERTY,
                 Math.max(memoryBytes, limits.memoryBytes()));
         final long journalBytes = bytesPerSecond * OUTAGE_SECONDS / LatticeFrame.LENGTH * SealedFrameLayout.LENGTH;
-        console.line("# Optional, and deletes data: the journal then keeps only what the line carries in an hour.");
+        console.line(
+                "# Optional. With keep, the journal deletes old segments. This size covers an outage of one hour.");
         console.line("#keep=" + Math.max(1, Math.ceilDiv(journalBytes, 1_000_000_000L)) + "g");
         if (loss > 0) {
             printParity(console);

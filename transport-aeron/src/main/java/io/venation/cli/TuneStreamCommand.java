@@ -73,13 +73,13 @@ abstract class TuneStreamCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "--seconds=" + seconds + ": must be 1.." + SECONDS_LIMIT);
         }
         final Path file = Profile.file(profileName).toAbsolutePath();
-        final boolean isSpecial =
-                Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
-        if (Profile.SHIPPED.contains(profileName) || profileName.isEmpty() || isSpecial) {
+        if (Profile.SHIPPED.contains(profileName) || profileName.isEmpty()) {
             throw new ParameterException(
-                    spec.commandLine(),
-                    "--name=" + profileName + ": must not be empty, a directory, a link, a device, or one of "
-                            + Profile.SHIPPED);
+                    spec.commandLine(), "--name=" + profileName + ": must not be empty, or one of " + Profile.SHIPPED);
+        }
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+            throw new ParameterException(
+                    spec.commandLine(), file + " is a directory, a link or a device: choose another --name");
         }
         final Console console = Console.of(spec);
         Interruption.defer();

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 final class FrameRestore {
     /** Time between two attempts to replace a frame. */
     private static final long RETRY_MS = 60_000;
-    /** A public node gives up only after so many attempts, because the guest with the last copy can be away. */
+    /** Attempts before a public node reports a frame as lost. The guest with the last copy can be offline. */
     private static final int GUEST_ATTEMPTS = 10;
 
     private final NetworkStore store;
@@ -51,7 +51,7 @@ final class FrameRestore {
         }
     }
 
-    /** Tries again later, unless no other member of the network can have the frame. */
+    /** Tries again later, unless no other member of the network can have the frame. A public node also waits for its guests. */
     private void runLater(final Digest frame, final int attempt) {
         final List<Digest> holders = store.holders(frame);
         final List<CompletableFuture<Long>> answers = holders.stream()

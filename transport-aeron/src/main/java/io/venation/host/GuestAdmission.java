@@ -168,8 +168,8 @@ final class GuestAdmission {
         return true;
     }
 
-    /** Returns whether a message is the one with which a stranger begins its visit. */
-    static boolean isFirstRequest(final DirectBuffer message) {
+    /** Returns whether a message is the first request of a new guest. */
+    static boolean isGetWork(final DirectBuffer message) {
         return Requests.isRequest(message)
                 && new MessageHeaderDecoder().wrap(message, 0).templateId() == GetWorkDecoder.TEMPLATE_ID;
     }
@@ -208,7 +208,10 @@ final class GuestAdmission {
             }
             case ReadFramesDecoder.TEMPLATE_ID -> {
                 final ReadFramesDecoder request = new ReadFramesDecoder().wrapAndApplyHeader(message, 0, header);
-                sendFrames(output, FrameMessages.wanted(request));
+                share.count(from.digest(), () -> {
+                    sendFrames(output, FrameMessages.wanted(request));
+                    return null;
+                });
             }
             case ListFramesDecoder.TEMPLATE_ID -> {
                 final ListFramesDecoder request = new ListFramesDecoder().wrapAndApplyHeader(message, 0, header);
@@ -217,7 +220,7 @@ final class GuestAdmission {
             case FramesReadDecoder.TEMPLATE_ID -> {
                 final List<Digest> sent = FrameAnswer.digests(message, length);
                 if (sent.isEmpty() || !requested.containsAll(sent)) {
-                    return false; // it is late, or part of an upload of a guest with the permission to write
+                    return false; // the frames are a late answer, or an upload by a guest that may write
                 }
                 store.messages().receiveFromGuest(from.digest(), output, message, length);
             }

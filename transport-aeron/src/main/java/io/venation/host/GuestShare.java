@@ -10,28 +10,38 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * Runs the actions of guests for which the thread of the ledger or the store works. They run in the order of their arrival, and together
- * get up to a tenth of the time. Thread-safe.
+ * Limits guests to a tenth of the time of the threads of ledger and store. Runs their actions one at a time, in the order of arrival.
+ * Thread-safe.
  */
 final class GuestShare {
     /** The pause after an action is so many times as long as the action. */
     private static final int PAUSE_FACTOR = 9;
 
     private final Lock turn = new ReentrantLock(true);
-    /** By guest. A thread still waits after its connection has ended, so the limit of connections does not limit this number. */
+    /** Number of actions of each guest. The limit of connections does not bound it: a thread still waits after its connection has ended. */
     private final Map<Digest, Integer> waitingCounts = new ConcurrentHashMap<>();
 
+    /** Answers a request. */
+    interface Action<T> {
+        T run() throws IOException;
+    }
+
+    /** Waits for the earlier actions, and runs this one. Fails as {@link #count} does. */
+    <T> T run(final Digest guest, final Supplier<T> action) throws IOException {
+        return count(guest, () -> runInTurn(action));
+    }
+
     /**
-     * Waits for the earlier actions, and runs this one.
+     * Runs an action at once, and counts it until it ends. This is for actions that mostly wait for disks or other nodes.
      *
      * @throws IOException if too many actions of the guest wait.
      */
-    <T> T run(final Digest guest, final Supplier<T> action) throws IOException {
+    <T> T count(final Digest guest, final Action<T> action) throws IOException {
         try {
             if (waitingCounts.merge(guest, 1, Integer::sum) > GuestAdmission.CLIENT_LIMIT) {
-                throw new IOException("too many requests of a guest wait");
+                throw new IOException("the guest has too many waiting requests");
             }
-            return runInTurn(action);
+            return action.run();
         } finally {
             waitingCounts.computeIfPresent(guest, (_, count) -> count == 1 ? null : count - 1);
         }

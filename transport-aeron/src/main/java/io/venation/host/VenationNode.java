@@ -336,7 +336,7 @@ public final class VenationNode implements AutoCloseable {
             final TrustedNode from, final MessageOutput output, final DirectBuffer message, final int length)
             throws IOException {
         await(started);
-        if (context.admitsGuests && GuestAdmission.isFirstRequest(message)) {
+        if (context.admitsGuests && GuestAdmission.isGetWork(message)) {
             await(ledgerStarted); // otherwise the node would answer that its network is not public
         }
         final GuestAdmission current = admission;

@@ -144,6 +144,7 @@ class StoreCommandTest {
         final CommandRun empty = run("get", root, "");
         assertTrue(empty.err().contains("must not be empty"), empty::toString);
         assertEquals(2, run("put", "").exitCode());
+        assertEquals(2, CommandRun.of("send", "", "--to", "127.0.0.1:1").exitCode());
         assertThrows(FileTreeException.class, () -> SourcePaths.fileTarget(Path.of("/dev/stdout"), new byte[0]));
     }
 

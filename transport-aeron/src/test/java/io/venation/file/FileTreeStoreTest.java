@@ -246,6 +246,7 @@ class FileTreeStoreTest {
         final Path source = Files.createDirectory(work.resolve("source"));
         new TestTree(5).fill(source.resolve("a"), 50_000);
         new TestTree(6).fill(source.resolve("b"), 50_000);
+        Files.createSymbolicLink(source.resolve("c"), Path.of("a"));
         final Digest root = storer.put(source).root();
         final Path target = work.resolve("target");
         final FileTreeRestorer failing = new FileTreeRestorer(
@@ -264,7 +265,7 @@ class FileTreeStoreTest {
             final Path edited = Files.write(target.resolve("a"), new byte[length]);
             final Instant modified =
                     Files.getLastModifiedTime(source.resolve("a")).toInstant();
-            Files.setLastModifiedTime(edited, FileTime.from(modified.plusSeconds(length)));
+            Files.setLastModifiedTime(edited, FileTime.from(modified.minusSeconds(length)));
             assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(root, target));
             assertArrayEquals(new byte[length], Files.readAllBytes(edited));
         }
@@ -273,6 +274,10 @@ class FileTreeStoreTest {
                 target.resolve("a"),
                 StandardCopyOption.COPY_ATTRIBUTES,
                 StandardCopyOption.REPLACE_EXISTING);
+        final Path inPlaceOfLink = Files.writeString(target.resolve("c"), "new");
+        assertThrows(FileTreeException.class, () -> restorer.restoreDirectory(root, target));
+        assertEquals("new", Files.readString(inPlaceOfLink));
+        Files.delete(inPlaceOfLink);
         restorer.restoreDirectory(root, target);
         TreeComparison.assertSameContents(source, target, "second try");
     }
