@@ -12,7 +12,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -88,7 +87,7 @@ public final class BenchCompareCommand implements VenationCommand {
         for (final String name : facts) {
             final String a = before.machine().getOrDefault(name, "unknown");
             final String b = after.machine().getOrDefault(name, "unknown");
-            if (!Objects.equals(a, b)) {
+            if (!a.equals(b)) {
                 console.error(name + " differs: " + a + " in A, " + b + " in B");
             }
         }

@@ -224,7 +224,7 @@ public final class FileTreeRestorer {
         }
     }
 
-    /** Refuses to replace what differs from the entry. A user can have changed it since the earlier restore. */
+    /** Refuses to replace a file whose kind, length or time differs from the entry. A user can have changed it. */
     private static void requireUnchanged(final TargetFileTree tree, final byte[] path, final DirectoryEntry entry)
             throws IOException {
         final BasicFileAttributes there = tree.attributes(path);

@@ -85,8 +85,7 @@ final class SiteRequest {
     static void send(final HttpExchange exchange, final int status, final byte[] content) throws IOException {
         if (start(exchange, status, content.length)) {
             exchange.getResponseBody().write(content);
-            // If the write fails only in close, the JDK's server ignores the failure, and counts the connection for
-            // ever.
+            // The JDK's server ignores a write that fails in close, and then never releases the connection.
             exchange.getResponseBody().flush();
         }
     }
@@ -254,7 +253,7 @@ final class SiteRequest {
                 position += count;
                 read(file, position, range.end(), block);
             }
-            exchange.getResponseBody().flush(); // see send
+            exchange.getResponseBody().flush(); // for the same reason as in send
         }
     }
 

@@ -18,7 +18,7 @@ final class SourceImport {
     /** Describes PATH in the help of these commands. */
     static final String PATH = "A file or directory to store, or - for standard input.";
 
-    /** Time in which the JVM reports a signal, also on a busy machine. */
+    /** How long the command waits for a signal after the end of the input. If the JVM reports it later, the command stores the input. */
     private static final long SIGNAL_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final SingleStoreCommand command;

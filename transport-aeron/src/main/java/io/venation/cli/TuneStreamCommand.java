@@ -75,7 +75,8 @@ abstract class TuneStreamCommand implements Callable<Integer> {
         final Path file = Profile.file(profileName).toAbsolutePath();
         if (Profile.SHIPPED.contains(profileName) || profileName.isEmpty()) {
             throw new ParameterException(
-                    spec.commandLine(), "--name=" + profileName + ": must not be empty, or one of " + Profile.SHIPPED);
+                    spec.commandLine(),
+                    "--name=" + profileName + ": must be neither empty nor one of " + Profile.SHIPPED);
         }
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new ParameterException(

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * Limits guests to a tenth of the time of the threads of ledger and store. Runs their actions one at a time, in the order of arrival.
+ * Gives guests at most a tenth of the time of the ledger thread and the store thread. Runs their actions one at a time, in the order of arrival.
  * Thread-safe.
  */
 final class GuestShare {
