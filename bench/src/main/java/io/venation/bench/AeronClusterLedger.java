@@ -110,22 +110,27 @@ final class AeronClusterLedger implements MeasuredLedger {
     AeronClusterLedger(final Path folder, final int port) throws IOException, InterruptedException {
         members = new MemberProcesses(folder, AeronClusterLedger.class.getName());
         memory = ProcessDirectory.create(Path.of("/dev/shm"));
-        driver = MediaDriver.launch(driver(memory.path()));
-        for (int i = 0; i < MEMBER_COUNT; i++) {
-            members.start(folder.resolve("member-" + i).toString(), String.valueOf(port), String.valueOf(i));
+        try {
+            driver = MediaDriver.launch(driver(memory.path()));
+            for (int i = 0; i < MEMBER_COUNT; i++) {
+                members.start(folder.resolve("member-" + i).toString(), String.valueOf(port), String.valueOf(i));
+            }
+            for (int i = 0; i < MEMBER_COUNT; i++) {
+                members.awaitLine(i);
+            }
+            cluster = AeronCluster.connect(new AeronCluster.Context()
+                    .aeronDirectoryName(driver.aeronDirectoryName())
+                    .ingressChannel(UDP)
+                    .ingressEndpoints(IntStream.range(0, MEMBER_COUNT)
+                            .mapToObj(id -> id + "=" + MemberProcesses.host(id) + ":" + port)
+                            .collect(Collectors.joining(",")))
+                    .egressChannel(UDP + "|endpoint=" + MemberProcesses.host(MEMBER_COUNT) + ":" + port)
+                    .egressListener((sessionId, timestamp, buffer, offset, length, header) -> answerCount++)
+                    .messageTimeoutNs(TimeUnit.SECONDS.toNanos(30)));
+        } catch (final IOException | InterruptedException | RuntimeException e) {
+            close();
+            throw e;
         }
-        for (int i = 0; i < MEMBER_COUNT; i++) {
-            members.awaitLine(i);
-        }
-        cluster = AeronCluster.connect(new AeronCluster.Context()
-                .aeronDirectoryName(driver.aeronDirectoryName())
-                .ingressChannel(UDP)
-                .ingressEndpoints(IntStream.range(0, MEMBER_COUNT)
-                        .mapToObj(id -> id + "=" + MemberProcesses.host(id) + ":" + port)
-                        .collect(Collectors.joining(",")))
-                .egressChannel(UDP + "|endpoint=" + MemberProcesses.host(MEMBER_COUNT) + ":" + port)
-                .egressListener((sessionId, timestamp, buffer, offset, length, header) -> answerCount++)
-                .messageTimeoutNs(TimeUnit.SECONDS.toNanos(30)));
     }
 
     private static IdleStrategy idleStrategy() {

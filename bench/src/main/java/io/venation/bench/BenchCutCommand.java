@@ -11,6 +11,7 @@ import io.venation.host.VenationNode;
 import io.venation.ledger.Ledger;
 import io.venation.ledger.OrderedMap;
 import io.venation.ledger.Outcome;
+import io.venation.ledger.ProvisionalWrites;
 import io.venation.nativehash.ProcessDirectory;
 import io.venation.security.NodeId;
 import java.io.IOException;
@@ -71,7 +72,8 @@ public final class BenchCutCommand implements VenationCommand {
             names = "--writes",
             paramLabel = "N",
             defaultValue = "10000",
-            description = "Provisional writes in each round, up to 50,000 (default ${DEFAULT-VALUE}).")
+            description = "Provisional writes in each round, up to " + ProvisionalWrites.LIMIT
+                    + " (default ${DEFAULT-VALUE}).")
     private int writeCount;
 
     @Option(
@@ -96,6 +98,9 @@ public final class BenchCutCommand implements VenationCommand {
     public Integer call() throws IOException, InterruptedException {
         if (entryCount < 1 || writeCount < 1 || rounds < 1) {
             throw new ParameterException(spec.commandLine(), "--entries, --writes and --rounds must be at least 1");
+        }
+        if (writeCount > ProvisionalWrites.LIMIT) {
+            throw new ParameterException(spec.commandLine(), "--writes must be at most " + ProvisionalWrites.LIMIT);
         }
         final BenchOutput output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());

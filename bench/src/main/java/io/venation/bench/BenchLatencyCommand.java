@@ -139,20 +139,19 @@ public final class BenchLatencyCommand implements VenationCommand {
                             .mapToDouble(histogram -> histogram.getValueAtPercentile(PERCENTILES[i]) / 1e3)
                             .sorted()
                             .toArray());
-            p50.put(variant, micros[0][rounds / 2]);
+            p50.put(variant, Spread.of(micros[0]).median());
             row(transport, name, micros);
             output.line(
                     "%-18s %10.1f %10.1f..%-10.1f %9.1f %10.1f %10.1f",
                     transport + ' ' + name,
-                    micros[0][rounds / 2],
+                    Spread.of(micros[0]).median(),
                     micros[0][0],
                     micros[0][rounds - 1],
-                    micros[1][rounds / 2],
-                    micros[2][rounds / 2],
-                    micros[3][rounds / 2]);
+                    Spread.of(micros[1]).median(),
+                    Spread.of(micros[2]).median(),
+                    Spread.of(micros[3]).median());
         });
-        Arrays.sort(sealMicros);
-        final double seal = sealMicros[rounds / 2];
+        final double seal = Spread.of(sealMicros).median();
         final double difference = p50.get(PingPong.Variant.SEALED) - p50.get(PingPong.Variant.RAW);
         output.line(
                 "%s: sealed - raw = %.1f us at p50 (expected: 4 seals + 3 us = %.1f us)",
@@ -167,7 +166,7 @@ public final class BenchLatencyCommand implements VenationCommand {
         row.put("frames_per_s", framesPerSecond);
         final String[] names = {"p50_us", "p99_us", "p999_us", "max_us"};
         for (int i = 0; i < names.length; i++) {
-            row.put(names[i], micros[i][rounds / 2]);
+            row.put(names[i], Spread.of(micros[i]).median());
             row.put(names[i] + "_min", micros[i][0]);
             row.put(names[i] + "_max", micros[i][rounds - 1]);
         }

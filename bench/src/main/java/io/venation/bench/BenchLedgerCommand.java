@@ -61,7 +61,10 @@ public final class BenchLedgerCommand implements VenationCommand {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "Folder for the logs (default: the temporary folder).")
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "Folder for the logs, which can take several GB (default: the temporary folder).")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
 
     @Option(
@@ -162,12 +165,15 @@ public final class BenchLedgerCommand implements VenationCommand {
                 ReservedPorts ports = new ReservedPorts(0)) {
             compare(folder.path(), ports.first());
             if (entryCount > 0) {
+                // before the members start, because they would share the cores with it
+                treeUpdatesPerSecond(); // to warm up
+                final double treePerSecond = treeUpdatesPerSecond();
                 try (VenationLedger ledger = new VenationLedger(
                         Files.createDirectory(folder.path().resolve("map")),
                         ports.first(),
                         true,
                         Epoch.Trust.MEMBERS)) {
-                    measureMap(ledger);
+                    measureMap(ledger, treePerSecond);
                 }
             }
         }
@@ -189,9 +195,8 @@ public final class BenchLedgerCommand implements VenationCommand {
         for (int round = 0; round < rounds; round++) {
             for (final Map.Entry<String, Start> each : ledgers.entrySet()) {
                 Interruption.require();
-                final Path path =
-                        Files.createDirectory(folder.resolve(each.getKey().replace(':', '-') + "-" + round));
-                try (MeasuredLedger ledger = each.getValue().run(path, port)) {
+                try (ProcessDirectory logs = ProcessDirectory.create(folder);
+                        MeasuredLedger ledger = each.getValue().run(logs.path(), port)) {
                     warmUp(ledger, 0.75, 0.25);
                     measure(ledger, each.getKey(), round);
                     if (ledger instanceof final VenationLedger own) {
@@ -235,7 +240,7 @@ public final class BenchLedgerCommand implements VenationCommand {
 
     private void row(final String variant, final Figure figure) {
         Arrays.sort(figure.perSecond);
-        final double median = figure.perSecond[rounds / 2];
+        final double median = Spread.of(figure.perSecond).median();
         final double smallMedian = Spread.of(figure.smallPerSecond).median();
         final double medianMs = figure.times.getValueAtPercentile(50) / 1e3;
         final double slowMs = figure.times.getValueAtPercentile(99) / 1e3;
@@ -282,7 +287,7 @@ public final class BenchLedgerCommand implements VenationCommand {
     /** Adds a row with the median of some values, and their range. */
     private void row(final String variant, final String unit, final double... values) {
         Arrays.sort(values);
-        final double median = values[values.length / 2];
+        final double median = Spread.of(values).median();
         final double most = values[values.length - 1];
         output.line("%-44s %.1f %s (median of %d; %.1f..%.1f)", variant, median, unit, values.length, values[0], most);
         final Map<String, Object> row = output.row("ledger", variant);
@@ -290,16 +295,16 @@ public final class BenchLedgerCommand implements VenationCommand {
         row.put("max_" + unit, most);
     }
 
-    private void measureMap(final VenationLedger ledger) throws IOException, InterruptedException {
+    private void measureMap(final VenationLedger ledger, final double treePerSecond)
+            throws IOException, InterruptedException {
         output.line("map with %,d entries", entryCount);
         fill(ledger);
         final double perSecond = load.run(ledger, () -> put(random.nextInt(entryCount)), WINDOW, seconds, null);
-        final double treePerSecond = treeUpdatesPerSecond();
         row(
                 "updates",
                 "per_s",
                 perSecond,
-                String.format(Locale.ROOT, "%,.0f/s, %.2f x bench tree", perSecond, perSecond / treePerSecond));
+                String.format(Locale.ROOT, "%,.0f/s, %.2f x a map in memory", perSecond, perSecond / treePerSecond));
         load.run(
                 ledger,
                 () -> put(random.nextInt(entryCount)),
@@ -357,6 +362,7 @@ public final class BenchLedgerCommand implements VenationCommand {
         return bytes.length;
     }
 
+    /** Updates a map of the same size in memory for one second, in batches as {@code bench tree} does. */
     private double treeUpdatesPerSecond() {
         try (TreeWork tree = new TreeWork(Math.max(entryCount, TREE_BATCH), 1)) {
             tree.build();
@@ -371,17 +377,17 @@ public final class BenchLedgerCommand implements VenationCommand {
         }
     }
 
-    private void measureIdle(final VenationLedger ledger) throws InterruptedException {
-        Thread.sleep(
-                TimeUnit.SECONDS.toMillis(warmUpSeconds) / 2); // the members free the states of the load after 10 s
+    private void measureIdle(final VenationLedger ledger) throws IOException, InterruptedException {
+        ledger.processes().waitIdle(warmUpSeconds / 2); // the members free the states of the load after 10 s
         final long beforeNs = ledger.processes().processorNs(1);
         final long startNs = System.nanoTime();
-        Thread.sleep(TimeUnit.SECONDS.toMillis(seconds));
+        ledger.processes().waitIdle(seconds);
         final double share = 100.0 * (ledger.processes().processorNs(1) - beforeNs) / (System.nanoTime() - startNs);
         row("idle member", "percent_of_a_core", share, String.format(Locale.ROOT, "%.0f %% of a core", share));
         final double[] aloneMs = new double[3 * seconds];
         for (int i = 0; i < aloneMs.length; i++) {
             aloneMs[i] = write(ledger);
+            Interruption.require();
             Thread.sleep(PAUSE_MS);
         }
         row("write after a pause", "ms", aloneMs);
@@ -399,13 +405,16 @@ public final class BenchLedgerCommand implements VenationCommand {
             StoreCheck.that(history.isValid(ledger.receipt()), "a receipt is invalid");
             times[i] = (System.nanoTime() - startNs) / 1e6;
         }
-        Arrays.sort(times);
         final int length = ledger.receipt().toBytes().length;
         row(
                 "receipt",
                 "bytes",
                 length,
-                String.format(Locale.ROOT, "%,d bytes, checked in %.2f ms", length, times[CHECK_COUNT / 2]));
+                String.format(
+                        Locale.ROOT,
+                        "%,d bytes, checked in %.2f ms",
+                        length,
+                        Spread.of(times).median()));
         row(
                 "certified state with its proof",
                 "bytes",
@@ -425,6 +434,7 @@ public final class BenchLedgerCommand implements VenationCommand {
         ledger.replaceMembers(next);
         double longestMs = 0;
         while (ledger.epoch() == epoch) {
+            ledger.processes().requireAlive();
             longestMs = Math.max(longestMs, write(ledger));
         }
         final double readyMs = (System.nanoTime() - startNs) / 1e6;

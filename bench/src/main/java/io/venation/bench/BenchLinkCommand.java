@@ -256,8 +256,8 @@ public final class BenchLinkCommand implements VenationCommand {
         megabits.values().forEach(Arrays::sort);
         output.line("%s", settings);
         megabits.forEach((name, sorted) -> {
-            final double median = sorted[rounds / 2];
-            final double ratio = median / megabits.get(BBR)[rounds / 2];
+            final double median = Spread.of(sorted).median();
+            final double ratio = median / Spread.of(megabits.get(BBR)).median();
             output.line(
                     "  %-19s %6.1f Mbit/s (%.1f..%.1f), %.2f x BBR",
                     name, median, sorted[0], sorted[rounds - 1], ratio);

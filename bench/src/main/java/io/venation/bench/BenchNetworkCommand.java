@@ -1,13 +1,17 @@
 package io.venation.bench;
 
 import io.venation.aeron.EmbeddedDriver;
+import io.venation.cam.ShardMap;
 import io.venation.cli.Interruption;
 import io.venation.cli.ReservedPorts;
 import io.venation.cli.VenationCommand;
 import io.venation.frame.LatticeFrame;
+import io.venation.hashing.DigestAlgorithm;
+import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.nativehash.ProcessDirectory;
 import io.venation.peer.StoreClient;
+import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
@@ -46,13 +50,17 @@ import picocli.CommandLine.Spec;
             "Five nodes run, each in a process of its own. Each round stores a new random file: by a sync from one store to "
                     + "another, by a put into the network, and by a second put. Then it reads the file through another node. "
                     + "The times are those that the commands report. Then one node is away for some time, and another one is "
-                    + "lost. At the end, single frames are written and read."
+                    + "lost. At the end, single frames are written, and read through a node that does not hold them."
         })
 public final class BenchNetworkCommand implements VenationCommand {
     /** The others replace a node that has been gone for this time, and for 1 s more with each 20 MiB of the file. */
     private static final long GRACE_MS = 10_000;
     /** Single frames that are written and read. */
     private static final int FRAME_COUNT = 200;
+    /** Fetches of each of them before the measurement. The nodes have compiled their code by then, but the server is new. */
+    private static final int WARM_UP_COUNT = 20;
+    /** The node through which files and frames are read. */
+    private static final int READER = 1;
 
     @Spec
     private CommandSpec spec;
@@ -135,7 +143,7 @@ public final class BenchNetworkCommand implements VenationCommand {
             add(seconds, "put again", round, nodes.put(file));
             final long moved = nodes.receivedCount() - receivedCount;
             StoreCheck.that(moved == 0, "the second put has moved " + moved + " frames");
-            add(seconds, "get", round, nodes.run(1, "store", "get", root, target.toString()));
+            add(seconds, "get", round, nodes.run(READER, "store", "get", root, target.toString()));
             StoreCheck.that(Files.mismatch(file, target) == -1, "the file differs");
             Files.delete(target);
         }
@@ -178,9 +186,7 @@ public final class BenchNetworkCommand implements VenationCommand {
             final MemorySegment frames = arena.allocate((long) FRAME_COUNT * LatticeFrame.LENGTH, 64);
             final long digests = arena.allocate((long) FRAME_COUNT * ReceiptLayout.DIGEST_LENGTH, Long.BYTES)
                     .address();
-            for (long at = 0; at < frames.byteSize(); at += Long.BYTES) {
-                frames.set(ValueLayout.JAVA_LONG, at, random.nextLong());
-            }
+            fillForOthers(frames, digests, nodes);
             try (MappedFrameStore store =
                     MappedFrameStore.open(source, Kernels.select(), StoreOptions.DEFAULT, StoreListener.NONE)) {
                 for (int i = 0; i < FRAME_COUNT; i++) {
@@ -199,9 +205,13 @@ public final class BenchNetworkCommand implements VenationCommand {
                             SessionEndpoint.to("127.0.0.1", port + 6, 0),
                             new BusySpinIdleStrategy());
                     RootedStore writer = nodes.open(0);
-                    RootedStore reader = nodes.open(1);
+                    RootedStore reader = nodes.open(READER);
                     FileChannel file = FileChannel.open(
                             folder.resolve("forced"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                for (int i = 0; i < WARM_UP_COUNT * FRAME_COUNT; i++) {
+                    Interruption.require();
+                    requireFound(peer, digests + (long) (i % FRAME_COUNT) * ReceiptLayout.DIGEST_LENGTH);
+                }
                 for (int i = 0; i < FRAME_COUNT; i++) {
                     Interruption.require();
                     final long frame = frames.address() + (long) i * LatticeFrame.LENGTH;
@@ -239,6 +249,31 @@ public final class BenchNetworkCommand implements VenationCommand {
                 "%.2f ms, %.2f x (3 fetches + 2 fsyncs)",
                 Spread.of(puts).median(),
                 Spread.of(puts).median() / (3 * fetchMs + 2 * forceMs));
+    }
+
+    /** Writes random frames that the {@link #READER} will not hold, and their digests. So it must request each one from another node. */
+    private void fillForOthers(final MemorySegment frames, final long digests, final StoreNodes nodes)
+            throws IOException {
+        final FrameKernels kernels = Kernels.select();
+        final ShardMap map = nodes.map();
+        final Digest reader = nodes.id(READER);
+        for (int i = 0; i < FRAME_COUNT; i++) {
+            final MemorySegment frame = frames.asSlice((long) i * LatticeFrame.LENGTH, LatticeFrame.LENGTH);
+            final long digest = digests + (long) i * ReceiptLayout.DIGEST_LENGTH;
+            do {
+                Interruption.require();
+                for (long at = 0; at < LatticeFrame.LENGTH; at += Long.BYTES) {
+                    frame.set(ValueLayout.JAVA_LONG, at, random.nextLong());
+                }
+                kernels.digests(
+                        DigestAlgorithm.BLAKE3,
+                        frame.address(),
+                        LatticeFrame.LENGTH,
+                        1,
+                        digest,
+                        ReceiptLayout.DIGEST_LENGTH);
+            } while (map.holders(map.shardOf(Digest.read(digest))).contains(reader));
+        }
     }
 
     private interface Work {

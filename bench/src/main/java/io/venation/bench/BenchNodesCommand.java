@@ -211,23 +211,16 @@ public final class BenchNodesCommand implements VenationCommand {
 
     /** Measures the average processor time and traffic of all nodes, and the shared memory of the first one. */
     private void measureIdle(final MemberProcesses nodes) throws IOException, InterruptedException {
-        waitIdle();
+        nodes.waitIdle(idleSeconds);
         final long startNs = System.nanoTime();
         final long earlierNs = processorNs(nodes);
         final long earlierBytes = loopbackBytes();
-        waitIdle();
+        nodes.waitIdle(idleSeconds);
         final double nodeNs = (double) IDLE_NODE_COUNT * (System.nanoTime() - startNs);
         row("idle node, processor", "percent", 100 * (processorNs(nodes) - earlierNs) / nodeNs, "%.2f %% of a core");
         final double dayBytes = (loopbackBytes() - earlierBytes) / nodeNs * TimeUnit.DAYS.toNanos(1);
         row("idle node, sent", "gb_per_day", dayBytes / 1e9, "%.2f GB per day, with all headers");
         row("idle node, shared memory", "mib", nodes.sharedBytes(0) / (double) (1 << 20), "%.1f MiB");
-    }
-
-    private void waitIdle() throws InterruptedException {
-        for (int second = 0; second < idleSeconds; second++) {
-            Interruption.require();
-            TimeUnit.SECONDS.sleep(1);
-        }
     }
 
     private static long processorNs(final MemberProcesses nodes) {

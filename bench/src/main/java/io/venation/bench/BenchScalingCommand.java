@@ -170,19 +170,19 @@ public final class BenchScalingCommand implements VenationCommand {
             row.put("kernels", kernels);
             row.put("threads", count);
             row.put("rounds", rounds);
-            row.put("gb_per_s", speeds[rounds / 2]);
+            row.put("gb_per_s", Spread.of(speeds).median());
             row.put("gb_per_s_min", speeds[0]);
             row.put("gb_per_s_max", speeds[rounds - 1]);
-            row.put("ratio", ratios[rounds / 2]);
+            row.put("ratio", Spread.of(ratios).median());
             row.put("ratio_min", ratios[0]);
             row.put("ratio_max", ratios[rounds - 1]);
             output.line(
                     "%7d %9.3f %9.3f..%-8.3f %7.3f %7.3f..%-6.3f",
                     count,
-                    speeds[rounds / 2],
+                    Spread.of(speeds).median(),
                     speeds[0],
                     speeds[rounds - 1],
-                    ratios[rounds / 2],
+                    Spread.of(ratios).median(),
                     ratios[0],
                     ratios[rounds - 1]);
         });

@@ -146,7 +146,9 @@ public final class BenchTransactionsCommand implements VenationCommand {
     private void print(final BenchOutput output) {
         figures.forEach((name, values) -> {
             values.sort(null);
-            final double median = values.get(values.size() / 2);
+            final double median = Spread.of(
+                            values.stream().mapToDouble(Double::doubleValue).toArray())
+                    .median();
             final Map<String, Object> row = output.row("transactions", name);
             row.put("median", median);
             row.put("min", values.getFirst());

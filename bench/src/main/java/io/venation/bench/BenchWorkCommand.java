@@ -102,7 +102,7 @@ public final class BenchWorkCommand implements VenationCommand {
             times[Math.max(0, round)] = (double) durationNs / count;
         }
         Arrays.sort(times);
-        return new double[] {times[rounds / 2], times[0], times[rounds - 1]};
+        return new double[] {Spread.of(times).median(), times[0], times[rounds - 1]};
     }
 
     private static Map<String, Object> row(final String what, final double[] ns, final double factor) {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -24,6 +25,7 @@ final class MemberProcesses implements AutoCloseable {
     private final Path folder;
     private final String mainClass;
     private final List<Member> members = new ArrayList<>();
+    private final BitSet killed = new BitSet();
 
     /**
      * Creates an object without processes.
@@ -72,8 +74,32 @@ final class MemberProcesses implements AutoCloseable {
                 return text;
             }
             if (process.process.waitFor(POLL_MS, TimeUnit.MILLISECONDS)) {
-                throw new CommandFailure("a process has ended: " + Files.readString(process.errors));
+                throw ended(process);
             }
+        }
+    }
+
+    /** Fails if a process has ended without a call of {@link #kill}. */
+    void requireAlive() throws IOException {
+        for (int i = 0; i < members.size(); i++) {
+            if (!killed.get(i) && !members.get(i).process.isAlive()) {
+                throw ended(members.get(i));
+            }
+        }
+    }
+
+    private static CommandFailure ended(final Member member) throws IOException {
+        return new CommandFailure(("a process has ended with exit code " + member.process.exitValue() + "\n"
+                        + Files.readString(member.errors))
+                .strip());
+    }
+
+    /** Lets the processes run for some time. Fails if one of them ends, or after Ctrl-C. */
+    void waitIdle(final int seconds) throws IOException, InterruptedException {
+        for (int second = 0; second < seconds; second++) {
+            Interruption.require();
+            TimeUnit.SECONDS.sleep(1);
+            requireAlive();
         }
     }
 
@@ -117,6 +143,7 @@ final class MemberProcesses implements AutoCloseable {
 
     /** Ends a member without a warning. */
     void kill(final int member) {
+        killed.set(member);
         members.get(member).process.destroyForcibly().onExit().join();
     }
 

@@ -53,18 +53,23 @@ final class RatisLedger implements MeasuredLedger {
     RatisLedger(final Path folder, final int port) throws IOException, InterruptedException {
         quieten();
         members = new MemberProcesses(folder, RatisLedger.class.getName());
-        for (int i = 0; i < MEMBER_COUNT; i++) {
-            members.start(folder.resolve("member-" + i).toString(), String.valueOf(port), String.valueOf(i));
+        try {
+            for (int i = 0; i < MEMBER_COUNT; i++) {
+                members.start(folder.resolve("member-" + i).toString(), String.valueOf(port), String.valueOf(i));
+            }
+            for (int i = 0; i < MEMBER_COUNT; i++) {
+                members.awaitLine(i);
+            }
+            final RaftProperties properties = new RaftProperties();
+            RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, BenchLedgerCommand.WINDOW);
+            client = RaftClient.newBuilder()
+                    .setProperties(properties)
+                    .setRaftGroup(group(port))
+                    .build();
+        } catch (final IOException | InterruptedException | RuntimeException e) {
+            close();
+            throw e;
         }
-        for (int i = 0; i < MEMBER_COUNT; i++) {
-            members.awaitLine(i);
-        }
-        final RaftProperties properties = new RaftProperties();
-        RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, BenchLedgerCommand.WINDOW);
-        client = RaftClient.newBuilder()
-                .setProperties(properties)
-                .setRaftGroup(group(port))
-                .build();
     }
 
     /** Ratis prints hundreds of lines otherwise. */

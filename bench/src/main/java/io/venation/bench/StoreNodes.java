@@ -14,6 +14,7 @@ import io.venation.host.NodeContext;
 import io.venation.host.NodeDirectory;
 import io.venation.host.VenationNode;
 import io.venation.ledger.CertifiedMap;
+import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -64,11 +65,16 @@ final class StoreNodes implements AutoCloseable {
         this.port = port;
         this.graceMs = graceMs;
         processes = new MemberProcesses(folder, StoreNodes.class.getName());
-        final String joinLine = start(0, "");
-        for (int node = 1; node < COUNT; node++) {
-            start(node, joinLine);
+        try {
+            final String joinLine = start(0, "");
+            for (int node = 1; node < COUNT; node++) {
+                start(node, joinLine);
+            }
+            awaitPlan();
+        } catch (final IOException | InterruptedException | RuntimeException e) {
+            close();
+            throw e;
         }
-        awaitPlan();
     }
 
     private String start(final int node, final String line) throws IOException, InterruptedException {
@@ -102,6 +108,10 @@ final class StoreNodes implements AutoCloseable {
         final NodeDirectory own = NodeDirectory.withoutPassword(directory(node));
         own.trustSelf();
         return own.keys();
+    }
+
+    Digest id(final int node) throws IOException {
+        return keys(node).key().id().digest();
     }
 
     /** Opens the store of the network through a node. */
@@ -156,6 +166,7 @@ final class StoreNodes implements AutoCloseable {
         long found;
         do {
             Interruption.require();
+            processes.requireAlive();
             Thread.sleep(POLL_MS);
             found = 0;
             for (final int node : running().toArray()) {
@@ -168,12 +179,13 @@ final class StoreNodes implements AutoCloseable {
     void awaitPlan() throws IOException, InterruptedException {
         final List<StorageNode> running = new ArrayList<>();
         for (final int node : running().toArray()) {
-            running.add(new StorageNode(keys(node).key().id().digest(), "", Long.MAX_VALUE / COUNT));
+            running.add(new StorageNode(id(node), "", Long.MAX_VALUE / COUNT));
         }
         try (NodeClient client = client(0)) {
             ShardMap map;
             do {
                 Interruption.require();
+                processes.requireAlive();
                 Thread.sleep(POLL_MS);
                 map = map(client);
             } while (map.shards().stream().anyMatch(Shard::isChanging)

@@ -51,6 +51,7 @@ final class StrangerFaults {
         ledger.lie(leader, true);
         double longestMs = 0;
         for (int count = 0; count < PROVEN_COUNT; count += ledger.isProven(leader) ? 1 : 0) {
+            ledger.processes().requireAlive();
             longestMs = Math.max(longestMs, load.write(ledger));
         }
         ledger.lie(leader, false);
@@ -58,13 +59,13 @@ final class StrangerFaults {
     }
 
     /** Kills the leader. Returns the seconds until the next answer. */
-    double killLeader() throws InterruptedException {
+    double killLeader() throws IOException, InterruptedException {
         ledger.processes().kill(otherLeader());
         return load.write(ledger) / 1e3;
     }
 
     /** Returns the leader. If this process leads, waits for the end of its turn. */
-    private int otherLeader() throws InterruptedException {
+    private int otherLeader() throws IOException, InterruptedException {
         int leader;
         do {
             load.run(ledger, 1, 1, null);

@@ -1,7 +1,7 @@
 package io.venation.bench;
 
+import io.venation.cli.CommandFailure;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -22,6 +22,8 @@ final class Strangers implements AutoCloseable {
     private final List<Socket> sockets = new ArrayList<>();
     private final Thread thread;
     private volatile boolean isClosed;
+    /** The thread sets it before it ends. */
+    private IOException failure;
 
     /**
      * Starts to connect.
@@ -37,7 +39,7 @@ final class Strangers implements AutoCloseable {
         System.arraycopy(HELLO, 0, garbage, 0, HELLO.length);
         thread = Thread.ofPlatform().name("strangers").start(() -> {
             final long startNs = System.nanoTime();
-            while (!isClosed && sockets.size() < count) {
+            while (!isClosed && failure == null && sockets.size() < count) {
                 final long dueNs = startNs + durationNs / count * sockets.size();
                 LockSupport.parkNanos(Math.min(dueNs - System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(10)));
                 if (System.nanoTime() - dueNs >= 0) {
@@ -53,7 +55,8 @@ final class Strangers implements AutoCloseable {
         try {
             socket.connect(address);
         } catch (final IOException e) {
-            throw new UncheckedIOException(e);
+            failure = e;
+            return;
         }
         try {
             socket.getOutputStream().write(content);
@@ -62,7 +65,7 @@ final class Strangers implements AutoCloseable {
         }
     }
 
-    /** Closes all connections. */
+    /** Closes all connections. Fails if one could not be opened, because the measurement then had fewer strangers than it reports. */
     @Override
     public void close() {
         isClosed = true;
@@ -72,5 +75,9 @@ final class Strangers implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         sockets.forEach(CloseHelper::quietClose);
+        if (failure != null) {
+            throw new CommandFailure(
+                    "stranger " + sockets.size() + " cannot connect: " + failure.getMessage(), failure);
+        }
     }
 }

@@ -97,16 +97,21 @@ final class VenationLedger implements MeasuredLedger {
         this.hasMap = hasMap;
         this.trust = trust;
         processes = new MemberProcesses(folder, VenationLedger.class.getName());
-        joinLine = start("");
-        for (int i = 1; i < PROCESS_COUNT; i++) {
-            start(joinLine);
+        try {
+            joinLine = start("");
+            for (int i = 1; i < PROCESS_COUNT; i++) {
+                start(joinLine);
+            }
+            node = node(folder.resolve("client"), CLIENT_HOST + ":" + port, joinLine, hasMap);
+            if (trust == Epoch.Trust.NOBODY) {
+                ids.add(node.id());
+            }
+            replaceMembers(IntStream.range(0, ids.size()).boxed().toList());
+            awaitEpoch(2);
+        } catch (final IOException | InterruptedException | RuntimeException e) {
+            close();
+            throw e;
         }
-        node = node(folder.resolve("client"), CLIENT_HOST + ":" + port, joinLine, hasMap);
-        if (trust == Epoch.Trust.NOBODY) {
-            ids.add(node.id());
-        }
-        replaceMembers(IntStream.range(0, ids.size()).boxed().toList());
-        awaitEpoch(2);
     }
 
     /** Starts a process that can become a member. Returns a line with which others can join its network. */
@@ -183,9 +188,10 @@ final class VenationLedger implements MeasuredLedger {
         return state == null ? 0 : state.epoch();
     }
 
-    private void awaitEpoch(final long number) throws InterruptedException {
+    private void awaitEpoch(final long number) throws IOException, InterruptedException {
         while (epoch() < number) {
             Interruption.require();
+            processes.requireAlive();
             Thread.sleep(POLL_MS);
         }
     }
@@ -195,7 +201,7 @@ final class VenationLedger implements MeasuredLedger {
     }
 
     /** Returns the number of the process that leads the members. It can be this one, after all others. */
-    int leader() throws InterruptedException {
+    int leader() throws IOException, InterruptedException {
         while (true) {
             final Digest leader = node.status().join().leader();
             for (int i = 0; i < ids.size(); i++) {
@@ -204,6 +210,7 @@ final class VenationLedger implements MeasuredLedger {
                 }
             }
             Interruption.require();
+            processes.requireAlive();
             Thread.sleep(POLL_MS);
         }
     }

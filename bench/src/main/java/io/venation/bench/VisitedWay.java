@@ -4,6 +4,7 @@ import io.venation.cli.CommandFailure;
 import io.venation.frame.LatticeFrame;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
+import org.agrona.CloseHelper;
 
 /**
  * Sends frames in a session at a fixed rate, while another trusted node connects ten times a second, and perhaps strangers
@@ -75,10 +76,7 @@ final class VisitedWay implements FrameWay {
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        if (strangers != null) {
-            strangers.close();
-        }
-        session.close();
+        CloseHelper.closeAll(strangers, session);
         if (failure != null) {
             throw new CommandFailure(failure.getMessage(), failure);
         }

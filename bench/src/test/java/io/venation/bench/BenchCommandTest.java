@@ -85,6 +85,7 @@ final class BenchCommandTest {
     @ValueSource(
             strings = {
                 "replicate --rounds 0",
+                "cut --writes 50001",
                 "monitoring --rounds 0",
                 "monitoring --readings 0",
                 "monitoring --readings 51"

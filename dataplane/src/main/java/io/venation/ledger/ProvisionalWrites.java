@@ -49,7 +49,7 @@ public class ProvisionalWrites {
     public static final int KEY_LIMIT = ProvisionalWrite.KEY_LIMIT;
 
     /** Most writes that can wait for the ledger. */
-    private static final int LIMIT = 50_000;
+    public static final int LIMIT = 50_000;
     /** Time for the neighbours to confirm a write. */
     private static final long CONFIRM_MS = 250;
     /** Most bytes of the writes in a message, except the last one. */
