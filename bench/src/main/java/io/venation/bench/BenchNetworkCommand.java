@@ -34,7 +34,6 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
-import org.agrona.concurrent.BusySpinIdleStrategy;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -56,9 +55,9 @@ public final class BenchNetworkCommand implements VenationCommand {
     /** The others replace a node that has been gone for this time, and for 1 s more with each 20 MiB of the file. */
     private static final long GRACE_MS = 10_000;
     /** Single frames that are written and read. */
-    private static final int FRAME_COUNT = 200;
-    /** Fetches of each of them before the measurement. The nodes have compiled their code by then, but the server is new. */
-    private static final int WARM_UP_COUNT = 20;
+    private static final int FRAME_COUNT = 3_000;
+    /** The first of them do not count, because the JVMs compile their code meanwhile. */
+    private static final int WARM_UP_COUNT = 2_500;
     /** The node through which files and frames are read. */
     private static final int READER = 1;
 
@@ -203,15 +202,11 @@ public final class BenchNetworkCommand implements VenationCommand {
                     StoreClient peer = new StoreClient(
                             SessionContext.of(driver.aeron(), Kernels.select()),
                             SessionEndpoint.to("127.0.0.1", port + 6, 0),
-                            new BusySpinIdleStrategy());
+                            driver.newIdleStrategy());
                     RootedStore writer = nodes.open(0);
                     RootedStore reader = nodes.open(READER);
                     FileChannel file = FileChannel.open(
                             folder.resolve("forced"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-                for (int i = 0; i < WARM_UP_COUNT * FRAME_COUNT; i++) {
-                    Interruption.require();
-                    requireFound(peer, digests + (long) (i % FRAME_COUNT) * ReceiptLayout.DIGEST_LENGTH);
-                }
                 for (int i = 0; i < FRAME_COUNT; i++) {
                     Interruption.require();
                     final long frame = frames.address() + (long) i * LatticeFrame.LENGTH;
@@ -231,24 +226,24 @@ public final class BenchNetworkCommand implements VenationCommand {
                 }
             }
         }
-        final double fetchMs = Spread.of(fetches).median();
-        final double forceMs = Spread.of(forces).median();
+        final double fetchMs = medianAfterWarmUp(fetches);
+        final double forceMs = medianAfterWarmUp(forces);
+        final double getMs = medianAfterWarmUp(gets);
+        final double putMs = medianAfterWarmUp(puts);
         row("StoreClient fetches a frame", "ms", fetchMs, "%.2f ms", fetchMs);
         row("fsync", "ms", forceMs, "%.2f ms", forceMs);
-        row(
-                "get a frame",
-                "ms",
-                Spread.of(gets).median(),
-                "%.2f ms, %.2f x fetch",
-                Spread.of(gets).median(),
-                Spread.of(gets).median() / fetchMs);
+        row("get a frame", "ms", getMs, "%.2f ms, %.2f x fetch", getMs, getMs / fetchMs);
         row(
                 "put a frame",
                 "ms",
-                Spread.of(puts).median(),
+                putMs,
                 "%.2f ms, %.2f x (3 fetches + 2 fsyncs)",
-                Spread.of(puts).median(),
-                Spread.of(puts).median() / (3 * fetchMs + 2 * forceMs));
+                putMs,
+                putMs / (3 * fetchMs + 2 * forceMs));
+    }
+
+    private static double medianAfterWarmUp(final double[] times) {
+        return Spread.of(Arrays.copyOfRange(times, WARM_UP_COUNT, FRAME_COUNT)).median();
     }
 
     /** Writes random frames that the {@link #READER} will not hold, and their digests. So it must request each one from another node. */

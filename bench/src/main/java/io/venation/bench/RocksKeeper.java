@@ -26,7 +26,7 @@ import org.rocksdb.WriteOptions;
  *
  * <ul>
  *   <li>The write-ahead log is on. Only {@link #force} syncs it.
- *   <li>There is no compression. A Bloom filter is on, and the cache is large enough for all frames.
+ *   <li>There is no compression. A Bloom filter is on, and the block cache is large enough for all frames. It does not hold blobs.
  *   <li>With blob files, RocksDB stores the frames apart from the digests, so compaction does not copy them.
  * </ul>
  */
