@@ -100,7 +100,8 @@ public final class BenchCutCommand implements VenationCommand {
             throw new ParameterException(spec.commandLine(), "--entries, --writes and --rounds must be at least 1");
         }
         if (writeCount > ProvisionalWrites.LIMIT) {
-            throw new ParameterException(spec.commandLine(), "--writes must be at most " + ProvisionalWrites.LIMIT);
+            throw new ParameterException(
+                    spec.commandLine(), "--writes=" + writeCount + ": must be at most " + ProvisionalWrites.LIMIT);
         }
         final BenchOutput output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());

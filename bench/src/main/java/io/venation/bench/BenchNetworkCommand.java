@@ -56,7 +56,7 @@ public final class BenchNetworkCommand implements VenationCommand {
     private static final long GRACE_MS = 10_000;
     /** Single frames that are written and read. */
     private static final int FRAME_COUNT = 3_000;
-    /** The first of them do not count, because the JVMs compile their code meanwhile. */
+    /** Initial frames that the medians omit, because the JVMs are still compiling. */
     private static final int WARM_UP_COUNT = 2_500;
     /** The node through which files and frames are read. */
     private static final int READER = 1;
@@ -246,7 +246,7 @@ public final class BenchNetworkCommand implements VenationCommand {
         return Spread.of(Arrays.copyOfRange(times, WARM_UP_COUNT, FRAME_COUNT)).median();
     }
 
-    /** Writes random frames that the {@link #READER} will not hold, and their digests. So it must request each one from another node. */
+    /** Generates random frames that the {@link #READER} will not hold, and their digests. */
     private void fillForOthers(final MemorySegment frames, final long digests, final StoreNodes nodes)
             throws IOException {
         final FrameKernels kernels = Kernels.select();

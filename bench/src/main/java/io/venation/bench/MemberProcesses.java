@@ -89,6 +89,7 @@ final class MemberProcesses implements AutoCloseable {
     }
 
     private static CommandFailure ended(final Member member) throws IOException {
+        Interruption.require(); // Ctrl-C in a terminal ends the members too
         return new CommandFailure(("a process has ended with exit code " + member.process.exitValue() + "\n"
                         + Files.readString(member.errors))
                 .strip());
