@@ -125,10 +125,10 @@ public final class BenchTreeCommand implements VenationCommand {
                 Locale.ROOT,
                 "%-26s %,12.0f %,12.0f..%-,11.0f %12.3f %8.1f",
                 variant,
-                1e9 / figure.nsEach(0.5),
-                1e9 / figure.nsEach(1),
-                1e9 / figure.nsEach(0),
-                figure.nsEach(0.5) / 1e3,
+                1e9 / figure.medianNs(),
+                1e9 / figure.slowestNs(),
+                1e9 / figure.fastestNs(),
+                figure.medianNs() / 1e3,
                 figure.bytesAllocatedEach())));
     }
 
@@ -139,10 +139,10 @@ public final class BenchTreeCommand implements VenationCommand {
         row.put("entries", entries);
         row.put("frames", frames);
         row.put("rounds", rounds);
-        row.put("per_s", 1e9 / figure.nsEach(0.5));
-        row.put("per_s_min", 1e9 / figure.nsEach(1));
-        row.put("per_s_max", 1e9 / figure.nsEach(0));
-        row.put("us_each", figure.nsEach(0.5) / 1e3);
+        row.put("per_s", 1e9 / figure.medianNs());
+        row.put("per_s_min", 1e9 / figure.slowestNs());
+        row.put("per_s_max", 1e9 / figure.fastestNs());
+        row.put("us_each", figure.medianNs() / 1e3);
         row.put("bytes_allocated_each", figure.bytesAllocatedEach());
         return row;
     }

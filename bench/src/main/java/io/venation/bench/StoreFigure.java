@@ -60,11 +60,17 @@ final class StoreFigure {
         return this;
     }
 
-    /** Returns the time per operation in one round: 0 selects the fastest, 0.5 the median and 1 the slowest. */
-    double nsEach(final double ofAll) {
-        final double[] sorted = elapsedNs.clone();
-        Arrays.sort(sorted);
-        return sorted[(int) Math.round(ofAll * (sorted.length - 1))] / count;
+    /** Returns the median time per operation of all rounds. */
+    double medianNs() {
+        return Spread.of(elapsedNs).median() / count;
+    }
+
+    double fastestNs() {
+        return Arrays.stream(elapsedNs).min().orElseThrow() / count;
+    }
+
+    double slowestNs() {
+        return Arrays.stream(elapsedNs).max().orElseThrow() / count;
     }
 
     double bytesAllocatedEach() {
@@ -78,14 +84,14 @@ final class StoreFigure {
         row.put("count", count);
         row.put("rounds", elapsedNs.length);
         if (bytesEach > 0) {
-            row.put("gb_per_s", bytesEach / nsEach(0.5));
-            row.put("gb_per_s_min", bytesEach / nsEach(1));
-            row.put("gb_per_s_max", bytesEach / nsEach(0));
+            row.put("gb_per_s", bytesEach / medianNs());
+            row.put("gb_per_s_min", bytesEach / slowestNs());
+            row.put("gb_per_s_max", bytesEach / fastestNs());
         }
-        row.put("per_s", 1e9 / nsEach(0.5));
-        row.put("per_s_min", 1e9 / nsEach(1));
-        row.put("per_s_max", 1e9 / nsEach(0));
-        row.put("ns_each", nsEach(0.5));
+        row.put("per_s", 1e9 / medianNs());
+        row.put("per_s_min", 1e9 / slowestNs());
+        row.put("per_s_max", 1e9 / fastestNs());
+        row.put("ns_each", medianNs());
         row.put("bytes_allocated_each", bytesAllocatedEach());
         row.putAll(more);
         return row;
@@ -100,16 +106,16 @@ final class StoreFigure {
                         : String.format(
                                 Locale.ROOT,
                                 "%8.3f %7.3f..%-6.3f",
-                                bytesEach / nsEach(0.5),
-                                bytesEach / nsEach(1),
-                                bytesEach / nsEach(0)));
+                                bytesEach / medianNs(),
+                                bytesEach / slowestNs(),
+                                bytesEach / fastestNs()));
         line.append(String.format(
                 Locale.ROOT,
                 " %,13.0f %,12.0f..%-,11.0f %,12.0f %8.1f",
-                1e9 / nsEach(0.5),
-                1e9 / nsEach(1),
-                1e9 / nsEach(0),
-                nsEach(0.5),
+                1e9 / medianNs(),
+                1e9 / slowestNs(),
+                1e9 / fastestNs(),
+                medianNs(),
                 bytesAllocatedEach()));
         more.forEach((key, value) -> line.append("  ")
                 .append(key)
