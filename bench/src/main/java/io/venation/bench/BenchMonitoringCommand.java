@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -46,8 +47,12 @@ import picocli.CommandLine.Spec;
                     + " the flight recorder records the metrics. The third measurement of a round adds the default events of the JVM,"
                     + " with its profiler. The counters of a stream cannot be turned off.",
             "",
+            "\"Change\" is the median ratio of whole seconds with and without monitoring. \"Change by the reading\" is more precise:"
+                    + " the mean loss in the 60 ms in which the client and the recorder read the metrics, against the 60 ms before and"
+                    + " after, as a part of the second. It omits work at other times. Without monitoring, it shows the error of the method.",
+            "",
             "Example:",
-            "  venation bench monitoring --rounds 150"
+            "  venation bench monitoring --rounds 100"
         })
 public final class BenchMonitoringCommand implements VenationCommand {
     /** The page, {@code top} and the flight recorder read the metrics at this interval. */
@@ -60,7 +65,7 @@ public final class BenchMonitoringCommand implements VenationCommand {
             List.of("no monitoring", "metrics, events and page", "with the JVM's events");
 
     private static final int PROGRESS_ROUNDS = 20;
-    private static final String FORMAT = "%-26s %-26s %-26s %s";
+    private static final String FORMAT = "%-26s %-24s %-26s %-26s %s";
 
     private static final OperatingSystemMXBean SYSTEM =
             ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
@@ -82,14 +87,6 @@ public final class BenchMonitoringCommand implements VenationCommand {
             description = "Rounds before the first measured one (default ${DEFAULT-VALUE}).")
     private int warmUpRounds;
 
-    @Option(
-            names = "--readings",
-            paramLabel = "N",
-            defaultValue = "1",
-            description =
-                    "Read and record the metrics so many times per second, to make a small cost visible (default ${DEFAULT-VALUE}).")
-    private int readingCount;
-
     @Option(names = "--json", description = "Print a JSON array instead of text.")
     private boolean json;
 
@@ -99,23 +96,76 @@ public final class BenchMonitoringCommand implements VenationCommand {
     /**
      * Contains one measurement.
      *
+     * @param readingLoss frames that were missing around the reading, as a part of all frames.
      * @param otherCores processor time of all threads except sender and receiver, in cores.
      */
-    private record Window(double gbPerS, double otherCores) {}
+    private record Window(double gbPerS, double readingLoss, double otherCores) {}
+
+    /** Contains a mean with its 95 % interval, which needs about 30 values. Unlike a median, it includes rare long pauses. */
+    private record Mean(double mean, double low, double high) {
+        static Mean of(final double[] values) {
+            final double mean = Arrays.stream(values).average().orElseThrow();
+            final double squares = Arrays.stream(values)
+                    .map(value -> (value - mean) * (value - mean))
+                    .sum();
+            final double error = Spread.NORMAL_95 * Math.sqrt(squares / Math.max(1, values.length - 1) / values.length);
+            return new Mean(mean, mean - error, mean + error);
+        }
+
+        Map<String, Object> json() {
+            return new TreeMap<>(Map.of("mean", mean, "low", low, "high", high));
+        }
+    }
+
+    /** Counts the received frames in three slices of time: before a reading, during it, and after it. */
+    private static final class Slices implements FrameWay {
+        private static final long SLICE_NS = TimeUnit.MILLISECONDS.toNanos(60);
+        /** The flight recorder sets its timer before {@link Recording#start} returns. */
+        private static final long LEAD_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+        private final FrameWay stream;
+        private final long startNs;
+        private final long[] frames = new long[3];
+
+        Slices(final FrameWay stream, final long readingNs) {
+            this.stream = stream;
+            startNs = readingNs - LEAD_NS - SLICE_NS;
+        }
+
+        @Override
+        public int send() {
+            return stream.send();
+        }
+
+        @Override
+        public int receive() {
+            final int count = stream.receive();
+            final long slice = Math.floorDiv(System.nanoTime() - startNs, SLICE_NS);
+            if (slice >= 0 && slice < frames.length) {
+                frames[(int) slice] += count;
+            }
+            return count;
+        }
+
+        /** Returns how many frames the slice of the reading has less than the mean of its neighbours. */
+        long missingFrames() {
+            return (frames[0] + frames[2]) / 2 - frames[1];
+        }
+
+        @Override
+        public void close() {}
+    }
 
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException, ParseException {
         if (rounds < 1 || warmUpRounds < 0) {
             throw new ParameterException(spec.commandLine(), "--rounds must be at least 1, and --warm-up at least 0");
         }
-        if (readingCount < 1 || readingCount > 50) {
-            throw new ParameterException(spec.commandLine(), "--readings must be from 1 to 50");
-        }
         final Console console = Console.of(spec);
         Interruption.defer();
         final Window[][] windows = new Window[VARIANTS.size()][rounds];
-        final Map<String, String> metrics = Map.of(
-                "io.venation.Metric#enabled", "true", "io.venation.Metric#period", WINDOW_NS / readingCount + " ns");
+        final Map<String, String> metrics =
+                Map.of("io.venation.Metric#enabled", "true", "io.venation.Metric#period", WINDOW_NS + " ns");
         final Map<String, String> all =
                 new HashMap<>(Configuration.getConfiguration("default").getSettings());
         all.putAll(metrics);
@@ -137,9 +187,10 @@ public final class BenchMonitoringCommand implements VenationCommand {
                         if (variant > 0) {
                             recording.start();
                         }
+                        final long readingNs = System.nanoTime() + WINDOW_NS; // when the flight recorder reads too
                         Thread.sleep(PAUSE_MS);
-                        final Future<?> reading = client.submit(() -> variant > 0 ? read(page) : 0);
-                        windows[variant][Math.max(0, round)] = measure(threads, stream);
+                        final Future<?> reading = client.submit(() -> variant > 0 ? read(page, readingNs) : 0);
+                        windows[variant][Math.max(0, round)] = measure(threads, new Slices(stream, readingNs));
                         reading.get();
                     }
                 }
@@ -149,37 +200,40 @@ public final class BenchMonitoringCommand implements VenationCommand {
         return 0;
     }
 
-    private static Window measure(final ThreadPair threads, final FrameWay stream)
+    private static Window measure(final ThreadPair threads, final Slices stream)
             throws InterruptedException, ExecutionException {
         final long beforeNs = SYSTEM.getProcessCpuTime();
         final Throughput.Window window = Throughput.run(threads, stream, Throughput.RESUME_NS, WINDOW_NS);
         final long otherNs = SYSTEM.getProcessCpuTime() - beforeNs - window.cpuNs();
-        return new Window(window.gbPerS(), (double) otherNs / (Throughput.RESUME_NS + WINDOW_NS));
+        return new Window(
+                window.gbPerS(),
+                (double) stream.missingFrames() / Math.max(1, window.frames()),
+                (double) otherNs / (Throughput.RESUME_NS + WINDOW_NS));
     }
 
-    /** Reads both views at even intervals during a measurement. Returns their length. */
-    private int read(final StatusPage page) throws IOException, InterruptedException {
-        final long startNs = System.nanoTime() + Throughput.RESUME_NS;
+    /** Reads both views at a time. Returns their length. */
+    private static int read(final StatusPage page, final long dueNs) throws IOException, InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(dueNs - System.nanoTime());
         int length = 0;
-        for (int i = 0; i < readingCount; i++) {
-            TimeUnit.NANOSECONDS.sleep(startNs + (2 * i + 1) * WINDOW_NS / (2 * readingCount) - System.nanoTime());
-            for (final String path : List.of("status", "metrics")) {
-                try (InputStream body = URI.create(page.address() + path)
-                        .toURL()
-                        .openConnection(Proxy.NO_PROXY)
-                        .getInputStream()) {
-                    length += body.readAllBytes().length;
-                }
+        for (final String path : List.of("status", "metrics")) {
+            try (InputStream body = URI.create(page.address() + path)
+                    .toURL()
+                    .openConnection(Proxy.NO_PROXY)
+                    .getInputStream()) {
+                length += body.readAllBytes().length;
             }
         }
         return length;
     }
 
+    private static String change(final double ratio, final double low, final double high) {
+        return String.format(
+                Locale.ROOT, "%+.2f %% (%+.2f to %+.2f)", 100 * ratio - 100, 100 * low - 100, 100 * high - 100);
+    }
+
     private void print(final Console console, final Window[][] windows) {
         final List<String> lines = new ArrayList<>(List.of(
-                Machine.describe(),
-                "readings per second: " + readingCount,
-                FORMAT.formatted("", "GB/s", "change", "other threads")));
+                Machine.describe(), FORMAT.formatted("", "GB/s", "change", "change by the reading", "other threads")));
         final List<Object> rows = new ArrayList<>();
         final Window[] without = windows[0];
         for (int variant = 0; variant < windows.length; variant++) {
@@ -189,6 +243,9 @@ public final class BenchMonitoringCommand implements VenationCommand {
             final Spread ratio = Spread.of(IntStream.range(0, rounds)
                     .mapToDouble(i -> with[i].gbPerS() / without[i].gbPerS())
                     .toArray());
+            final Mean reading = Mean.of(Arrays.stream(with)
+                    .mapToDouble(window -> 1 - window.readingLoss())
+                    .toArray());
             // The system counts the time of a process in steps of 10 ms, so a median would be too coarse.
             final double cores = Arrays.stream(with)
                     .mapToDouble(Window::otherCores)
@@ -196,26 +253,20 @@ public final class BenchMonitoringCommand implements VenationCommand {
                     .orElseThrow();
             final Map<String, Object> row = new LinkedHashMap<>();
             row.put("variant", VARIANTS.get(variant));
-            row.put("readings_per_s", variant == 0 ? 0 : readingCount);
             row.put("gb_per_s", Results.json(speed));
             row.put("ratio", Results.json(ratio));
+            row.put("reading_ratio", reading.json());
             row.put("other_cores", cores);
             rows.add(row);
             lines.add(FORMAT.formatted(
                     VARIANTS.get(variant),
                     speed,
-                    variant == 0
-                            ? "baseline"
-                            : String.format(
-                                    Locale.ROOT,
-                                    "%+.1f %% (%+.1f to %+.1f)",
-                                    100 * ratio.median() - 100,
-                                    100 * ratio.low() - 100,
-                                    100 * ratio.high() - 100),
+                    variant == 0 ? "baseline" : change(ratio.median(), ratio.low(), ratio.high()),
+                    change(reading.mean(), reading.low(), reading.high()),
                     String.format(Locale.ROOT, "%.1f %% of a core", 100 * cores)));
         }
         lines.add(
-                "The parentheses contain the 95 % interval of the median. A change compares the measurements of one round.");
+                "The parentheses contain 95 % intervals. `venation bench monitoring --help` explains the two changes.");
         (json ? List.of(Json.of(rows)) : lines).forEach(console::line);
     }
 }

@@ -14,8 +14,8 @@ import java.util.Arrays;
  */
 record Spread(double median, double low, double high) {
     static final int COUNT_MINIMUM = 6;
+    static final double NORMAL_95 = 1.96;
 
-    private static final double NORMAL_95 = 1.96;
     private static final MathContext DIGITS = new MathContext(3);
 
     /** Ignores the values that are NaN. */

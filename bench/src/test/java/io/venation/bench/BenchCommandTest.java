@@ -82,14 +82,7 @@ final class BenchCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "replicate --rounds 0",
-                "cut --writes 50001",
-                "monitoring --rounds 0",
-                "monitoring --readings 0",
-                "monitoring --readings 51"
-            })
+    @ValueSource(strings = {"replicate --rounds 0", "cut --writes 50001", "monitoring --rounds 0"})
     void shouldRefuseCountsOutOfRange(final String arguments) {
         final CommandLine command = new CommandLine(new BenchCommand()).setErr(new PrintWriter(Writer.nullWriter()));
         assertEquals(2, command.execute(arguments.split(" ")));
@@ -113,7 +106,7 @@ final class BenchCommandTest {
         "latency --seconds 1 --rate 1000 --rounds 1, 4",
         "handshake --seconds 1 --strangers 100 --rounds 1, 4",
         "nodes --messages 5 --warm-up 0 --rounds 1 --idle 1, 6",
-        "monitoring --rounds 1 --warm-up 0 --readings 2, 3",
+        "monitoring --rounds 1 --warm-up 0, 3",
         "work --rounds 1 --millis 10, 2",
         "tree --rounds 1 --entries 20000, 10",
         "transactions --seconds 0.1 --warm-up 0 --rounds 1, 12",
