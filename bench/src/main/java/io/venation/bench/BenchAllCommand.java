@@ -45,15 +45,15 @@ public final class BenchAllCommand implements VenationCommand {
     /** A heap that grows touches new pages, which is slow in a virtual machine. That would slow down the libraries that allocate. */
     private static final List<String> SURVEY_OPTIONS = List.of("-Xmn32m");
 
-    private static final int QUICK_JVMS = 9;
-    private static final int QUICK_MILLIS = 80;
+    private static final int QUICK_JVMS = 11;
+    private static final int QUICK_MILLIS = 20;
     private static final int JVMS = 15;
-    private static final int MILLIS = 200;
+    private static final int MILLIS = 40;
 
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--quick", description = "Take about eight minutes instead of an hour or more.")
+    @Option(names = "--quick", description = "Take about nine minutes instead of an hour or more.")
     private boolean quick;
 
     @Option(
@@ -72,7 +72,7 @@ public final class BenchAllCommand implements VenationCommand {
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            defaultValue = "9",
+            defaultValue = "45",
             description = "Rounds in each JVM (default ${DEFAULT-VALUE}).")
     private int rounds;
 

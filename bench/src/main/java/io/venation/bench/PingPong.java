@@ -13,7 +13,7 @@ import org.HdrHistogram.Histogram;
 import org.agrona.CloseHelper;
 
 /**
- * Measures round-trip latency. One thread sends frames at a fixed rate, and another thread returns each frame. The time
+ * Measures round-trip latency. One thread sends frames, and another thread returns each frame. At a fixed rate, the time
  * starts when a frame is due, not when it is sent, so a pause counts for every frame that it delays.
  */
 final class PingPong {
@@ -51,7 +51,7 @@ final class PingPong {
             throws InterruptedException, ExecutionException {
         try (Ends ends = open(plane, variant);
                 ThreadPair threads = new ThreadPair()) {
-            return run(threads, ends, TimeUnit.SECONDS.toNanos(1) / framesPerSecond, durationNs, durationNs);
+            return run(threads, ends, TimeUnit.SECONDS.toNanos(1) / framesPerSecond, durationNs);
         }
     }
 
@@ -63,15 +63,11 @@ final class PingPong {
                 end(plane, variant, pongChannel, pongStreamId, pingChannel, pingStreamId));
     }
 
-    /** Sends one frame in each interval, and returns the round-trip times in nanoseconds. The histogram omits the first {@code uncountedNs}. */
-    static Histogram run(
-            final ThreadPair threads,
-            final Ends ends,
-            final long intervalNs,
-            final long uncountedNs,
-            final long durationNs)
+    /** Sends one frame in each interval, and returns the round-trip times in nanoseconds. A warm-up of the same duration comes first. */
+    private static Histogram run(
+            final ThreadPair threads, final Ends ends, final long intervalNs, final long durationNs)
             throws InterruptedException, ExecutionException {
-        final long warmUpCount = uncountedNs / intervalNs;
+        final long warmUpCount = durationNs / intervalNs;
         final long count = warmUpCount + Math.max(1, durationNs / intervalNs);
         final Future<?> echo = threads.onReceiver(Executors.callable(() -> echo(ends.far, count)));
         try {
@@ -81,6 +77,53 @@ final class PingPong {
             return histogram;
         } finally {
             echo.cancel(true);
+        }
+    }
+
+    /**
+     * Sends each frame when the previous one has returned, and returns the round-trip times in nanoseconds. A pause counts only once. So
+     * the high percentiles are lower than at a fixed rate, and they depend less on other work of the machine.
+     */
+    static Histogram backToBack(final ThreadPair threads, final Ends ends, final long durationNs)
+            throws InterruptedException, ExecutionException {
+        final Future<?> echo = threads.onReceiver(Executors.callable(() -> echo(ends.far, Long.MAX_VALUE)));
+        try {
+            final Histogram histogram = threads.onSender(() -> pingBackToBack(ends.near, durationNs, echo))
+                    .get();
+            if (echo.isDone()) {
+                echo.get(); // throws its failure
+            }
+            return histogram;
+        } finally {
+            echo.cancel(true);
+        }
+    }
+
+    private static Histogram pingBackToBack(final LoneFrames frames, final long durationNs, final Future<?> echo) {
+        final Histogram histogram = new Histogram(LONGEST_NS, 3);
+        final LongConsumer onStamp = sentNs -> histogram.recordValue(System.nanoTime() - sentNs);
+        awaitConnection(frames);
+        final long endNs = System.nanoTime() + durationNs;
+        do {
+            final long sentNs = System.nanoTime();
+            while (!frames.send(sentNs) && !echo.isDone()) {
+                Thread.yield();
+            }
+            while (frames.poll(onStamp) == 0 && !echo.isDone()) {
+                Thread.yield();
+            }
+        } while (System.nanoTime() - endNs < 0 && !echo.isDone());
+        return histogram;
+    }
+
+    private static void awaitConnection(final LoneFrames frames) {
+        final long deadlineNs = System.nanoTime() + CONNECT_NS;
+        while (!frames.isConnected()) {
+            if (System.nanoTime() - deadlineNs > 0) {
+                throw new CommandFailure("the media driver did not connect the streams within 10 s. "
+                        + "Stop other programs that use the CPU, then try again.");
+            }
+            Thread.yield();
         }
     }
 
@@ -125,14 +168,7 @@ final class PingPong {
             final Future<?> echo) {
         final Histogram histogram = new Histogram(LONGEST_NS, 3);
         final Histogram warmUp = new Histogram(LONGEST_NS, 3);
-        final long deadlineNs = System.nanoTime() + CONNECT_NS;
-        while (!frames.isConnected()) {
-            if (System.nanoTime() - deadlineNs > 0) {
-                throw new CommandFailure("the media driver did not connect the streams within 10 s. "
-                        + "Stop other programs that use the CPU, then try again.");
-            }
-            Thread.yield();
-        }
+        awaitConnection(frames);
         final long firstNs = System.nanoTime() + intervalNs;
         final long measuredNs = firstNs + warmUpCount * intervalNs;
         final LongConsumer onStamp =

@@ -23,23 +23,20 @@ import org.agrona.CloseHelper;
 final class Survey {
     static final String MEMORY = "memory copy";
 
-    /** Time between two frames of a measurement of latency. */
-    private static final long INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(500);
-    /** The warm-up sends frames more often, because the JVM optimises a method only after thousands of calls. */
-    private static final long WARM_UP_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(50);
     /** The warm-up touches all pages of such short terms. */
     private static final String TERM = "term-length=512k";
 
     private static final String[] PERCENTILES = {"50", "90", "99"};
-    /** The warm-up of each measurement takes as long as so many rounds. */
-    private static final int WARM_UP_ROUNDS = 10;
-    /** With two threads, rounds −2 and −1 are the warm-up. Round −1 has the usual length and rate. */
+    /** With two threads, rounds −2 and −1 are the warm-up. Round −1 has the usual length. */
     private static final int FIRST_ROUND = -2;
-    /** The stages take turns so often in each round. */
-    private static final int SLICES = 10;
+    /** The threads of the scaling are not pinned, and Linux needs milliseconds to separate them. So their turns are longer and fewer. */
+    private static final int SCALING_FACTOR = 4;
 
     private final int rounds;
     private final long durationNs;
+    /** The warm-up of each figure takes as long as all its rounds. */
+    private final long warmUpNs;
+
     private final List<Series> series = new ArrayList<>();
     private final Map<String, Histogram> roundTrips = new LinkedHashMap<>();
 
@@ -52,6 +49,7 @@ final class Survey {
     Survey(final int rounds, final int millis) {
         this.rounds = rounds;
         durationNs = TimeUnit.MILLISECONDS.toNanos(millis);
+        warmUpNs = rounds * durationNs;
     }
 
     /** Measures all topics in this JVM. */
@@ -104,9 +102,8 @@ final class Survey {
             addWays(ways, baselines, "ipc ", new BenchIpcCommand().ways(aeron));
             addWays(ways, baselines, "udp ", new BenchUdpCommand().ways(aeron));
             takeTurns(Topic.THROUGHPUT, ways, (threads, name, way, round) -> {
-                final long uncountedNs = round == FIRST_ROUND ? WARM_UP_ROUNDS * durationNs : Throughput.RESUME_NS;
                 gbPerS.computeIfAbsent(name, _ -> new double[rounds])[Math.max(0, round)] =
-                        Throughput.run(threads, way, uncountedNs, durationNs).gbPerS();
+                        Throughput.burst(threads, way, round == FIRST_ROUND ? warmUpNs : durationNs);
             });
         }
         gbPerS.forEach((name, values) -> add(Topic.THROUGHPUT, name, values, baselines.get(name)));
@@ -138,9 +135,8 @@ final class Survey {
             addEnds(all, plane, "ipc ", () -> AeronWays.IPC + "?" + TERM);
             addEnds(all, plane, "udp ", () -> AeronWays.loopback() + "|" + TERM);
             takeTurns(Topic.LATENCY, all, (threads, name, ends, round) -> {
-                final Histogram histogram = round == FIRST_ROUND
-                        ? PingPong.run(threads, ends, WARM_UP_INTERVAL_NS, 0, WARM_UP_ROUNDS * durationNs)
-                        : PingPong.run(threads, ends, INTERVAL_NS, durationNs / 8, 2 * durationNs);
+                final Histogram histogram =
+                        PingPong.backToBack(threads, ends, round == FIRST_ROUND ? warmUpNs : 2 * durationNs);
                 if (round >= 0) {
                     roundTrips.computeIfAbsent(name, _ -> new Histogram(3)).add(histogram);
                     for (final String percentile : PERCENTILES) {
@@ -167,7 +163,11 @@ final class Survey {
 
     private void scaling() throws InterruptedException, ExecutionException {
         final String one = "1 thread";
-        BenchScalingCommand.measure(BenchScalingCommand.powersOfTwo(), rounds, WARM_UP_ROUNDS * durationNs, durationNs)
+        BenchScalingCommand.measure(
+                        BenchScalingCommand.powersOfTwo(),
+                        Math.ceilDiv(rounds, SCALING_FACTOR),
+                        warmUpNs,
+                        SCALING_FACTOR * durationNs)
                 .forEach((count, gbPerS) ->
                         add(Topic.SCALING, count == 1 ? one : count + " threads", gbPerS, count == 1 ? null : one));
     }
@@ -175,13 +175,10 @@ final class Survey {
     private void stages() {
         final List<Stage> stages = Stage.all();
         final double[][] micros = new double[stages.size()][rounds];
-        for (int round = -WARM_UP_ROUNDS; round < rounds; round++) {
+        for (int round = -rounds; round < rounds; round++) {
             Interruption.require();
-            for (int turn = 0; turn < SLICES * stages.size(); turn++) {
-                final double value = stages.get(turn % stages.size()).microsPerFrame(durationNs / 2 / SLICES);
-                if (round >= 0) {
-                    micros[turn % stages.size()][round] += value / SLICES;
-                }
+            for (int i = 0; i < stages.size(); i++) {
+                micros[i][Math.max(0, round)] = stages.get(i).microsPerFrame(durationNs / 4);
             }
         }
         for (int i = 0; i < stages.size(); i++) {

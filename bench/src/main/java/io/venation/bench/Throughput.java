@@ -1,6 +1,7 @@
 package io.venation.bench;
 
 import com.sun.management.ThreadMXBean;
+import io.venation.cli.CommandFailure;
 import io.venation.cli.Interruption;
 import io.venation.frame.LatticeFrame;
 import java.lang.management.ManagementFactory;
@@ -24,6 +25,7 @@ import org.agrona.concurrent.IdleStrategy;
 final class Throughput {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final long START_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long SILENCE_NS = TimeUnit.MINUTES.toNanos(1);
 
     /** Enough to take the frames that an open transport has kept from its last measurement. */
     static final long RESUME_NS = TimeUnit.MILLISECONDS.toNanos(40);
@@ -114,10 +116,46 @@ final class Throughput {
                 sending.get().cpuNs + received.cpuNs);
     }
 
+    /**
+     * Sends for some time, and receives until the transport is empty. Returns the GB/s from the start to the last frame. The next burst
+     * finds no frames of this one, so bursts can be short.
+     */
+    static double burst(final ThreadPair threads, final FrameWay frames, final long durationNs)
+            throws InterruptedException, ExecutionException {
+        final Future<Window> sending = threads.onSender(() -> window(frames::send, System.nanoTime(), durationNs));
+        try {
+            return threads.onReceiver(() -> receiveAll(frames, sending)).get().gbPerS();
+        } finally {
+            sending.get(); // also after a failure, because the caller closes the transport
+        }
+    }
+
+    private static Window receiveAll(final FrameWay frames, final Future<Window> sending)
+            throws InterruptedException, ExecutionException {
+        final IdleStrategy idle = idleStrategy();
+        final long beginNs = System.nanoTime();
+        long received = 0;
+        long lastNs = beginNs;
+        while (!sending.isDone() || received < sending.get().frames) {
+            final int count = frames.receive();
+            idle.idle(count);
+            received += count;
+            if (count > 0) {
+                lastNs = System.nanoTime();
+            } else if (sending.isDone() && System.nanoTime() - lastNs > SILENCE_NS) {
+                throw new CommandFailure("a transport has not delivered its frames within a minute");
+            }
+        }
+        return new Window(received, Math.max(System.nanoTime() - beginNs, sending.get().elapsedNs), 0, 0);
+    }
+
+    private static IdleStrategy idleStrategy() {
+        return new BackoffIdleStrategy(100, 20, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MICROSECONDS.toNanos(50));
+    }
+
     /** Starts to send or receive at once, but counts only from the start time on. */
     private static Window window(final IntSupplier work, final long startNs, final long durationNs) {
-        final IdleStrategy idle =
-                new BackoffIdleStrategy(100, 20, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MICROSECONDS.toNanos(50));
+        final IdleStrategy idle = idleStrategy();
         final long cpuBeforeNs = THREADS.getCurrentThreadCpuTime();
         while (System.nanoTime() - startNs < 0) {
             idle.idle(work.getAsInt());

@@ -43,6 +43,19 @@ final class FrameWayTest {
         }
     }
 
+    /** A burst of no time sends one batch. Usually the sender ends before the receiver starts. */
+    @ParameterizedTest
+    @MethodSource("ways")
+    void shouldLeaveNoFrameOfABurstForTheNextOne(final Supplier<FrameWay> way) throws Exception {
+        try (FrameWay frames = way.get();
+                ThreadPair threads = new ThreadPair()) {
+            for (int i = 0; i < 100; i++) {
+                assertTrue(Throughput.burst(threads, frames, 0) > 0);
+                assertEquals(0, frames.receive());
+            }
+        }
+    }
+
     @Test
     void shouldKeepFewFilesOfAQueueAndNoneAfterwards() throws IOException {
         try (FrameWay frames = new ChronicleQueueWay(directory)) {
