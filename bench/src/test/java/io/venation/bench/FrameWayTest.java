@@ -51,7 +51,7 @@ final class FrameWayTest {
                 ThreadPair threads = new ThreadPair()) {
             for (int i = 0; i < 100; i++) {
                 assertTrue(Throughput.burst(threads, frames, 0) > 0);
-                assertEquals(0, frames.receive());
+                assertEquals(0, threads.onReceiver(frames::receive).get());
             }
         }
     }
