@@ -47,9 +47,10 @@ import picocli.CommandLine.Spec;
                     + " the flight recorder records the metrics. The third measurement of a round adds the default events of the JVM,"
                     + " with its profiler. The counters of a stream cannot be turned off.",
             "",
-            "\"Change\" is the median ratio of whole seconds with and without monitoring. \"Change by the reading\" is more precise:"
-                    + " the mean loss in the 60 ms in which the client and the recorder read the metrics, against the 60 ms before and"
-                    + " after, as a part of the second. It omits work at other times. Without monitoring, it shows the error of the method.",
+            "\"Change\" is the median ratio of whole seconds with and without monitoring. \"Change by the reading\" has less"
+                    + " noise. It compares the 60 ms in which the client and the recorder read the metrics with 60 ms before and after."
+                    + " It is the mean loss, as a part of the second. It omits work at other times, such as that of the profiler."
+                    + " Without monitoring, it shows the error of the method.",
             "",
             "Example:",
             "  venation bench monitoring --rounds 100"
@@ -117,19 +118,19 @@ public final class BenchMonitoringCommand implements VenationCommand {
         }
     }
 
-    /** Counts the received frames in three slices of time: before a reading, during it, and after it. */
+    /** Counts the received frames in slices of time around a reading. Slices 3 and 4 contain the reading. */
     private static final class Slices implements FrameWay {
-        private static final long SLICE_NS = TimeUnit.MILLISECONDS.toNanos(60);
+        private static final long SLICE_NS = TimeUnit.MILLISECONDS.toNanos(30);
         /** The flight recorder sets its timer before {@link Recording#start} returns. */
         private static final long LEAD_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
         private final FrameWay stream;
         private final long startNs;
-        private final long[] frames = new long[3];
+        private final long[] frames = new long[8];
 
         Slices(final FrameWay stream, final long readingNs) {
             this.stream = stream;
-            startNs = readingNs - LEAD_NS - SLICE_NS;
+            startNs = readingNs - LEAD_NS - 3 * SLICE_NS;
         }
 
         @Override
@@ -147,9 +148,9 @@ public final class BenchMonitoringCommand implements VenationCommand {
             return count;
         }
 
-        /** Returns how many frames the slice of the reading has less than the mean of its neighbours. */
+        /** Compares the reading with the outer slices. Slices 2 and 5 do not count, so that a long reading cannot lower the others. */
         long missingFrames() {
-            return (frames[0] + frames[2]) / 2 - frames[1];
+            return (frames[0] + frames[1] + frames[6] + frames[7]) / 2 - frames[3] - frames[4];
         }
 
         @Override
