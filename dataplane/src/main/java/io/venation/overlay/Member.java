@@ -49,10 +49,19 @@ public record Member(Digest node, String address, String zone, long incarnation,
     }
 
     private static void requireText(final String name, final String text, final int limit) {
-        if (text.length() > limit || text.chars().anyMatch(c -> c < ' ' || c > '~')) {
+        if (text.length() > limit || !isPrintable(text)) {
             throw new IllegalArgumentException(name + "=" + PrintableText.of(text) + ": must have at most " + limit
                     + " printable ASCII characters");
         }
+    }
+
+    private static boolean isPrintable(final String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**
