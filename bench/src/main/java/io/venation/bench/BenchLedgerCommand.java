@@ -72,7 +72,7 @@ public final class BenchLedgerCommand implements VenationCommand {
             paramLabel = "N",
             defaultValue = "5",
             description = "Duration of each measurement (default ${DEFAULT-VALUE}).")
-    private int seconds;
+    private double seconds;
 
     @Option(
             names = "--warm-up",
@@ -152,10 +152,15 @@ public final class BenchLedgerCommand implements VenationCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (seconds < 1 || rounds < 1 || pauseSeconds < 1 || handOverCount < 1 || warmUpSeconds < 0 || entryCount < 0) {
+        if (!(seconds > 0)
+                || rounds < 1
+                || pauseSeconds < 1
+                || handOverCount < 1
+                || warmUpSeconds < 0
+                || entryCount < 0) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--seconds, --rounds, --hand-overs and --pause must be at least 1, --warm-up and --entries at least 0");
+                    "--seconds must be above 0, --rounds, --hand-overs and --pause at least 1, --warm-up and --entries at least 0");
         }
         output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());
@@ -381,10 +386,10 @@ public final class BenchLedgerCommand implements VenationCommand {
         ledger.processes().waitIdle(warmUpSeconds / 2); // the members free the states of the load after 10 s
         final long beforeNs = ledger.processes().processorNs(1);
         final long startNs = System.nanoTime();
-        ledger.processes().waitIdle(seconds);
+        ledger.processes().waitIdle((int) Math.ceil(seconds));
         final double share = 100.0 * (ledger.processes().processorNs(1) - beforeNs) / (System.nanoTime() - startNs);
         row("idle member", "percent_of_a_core", share, String.format(Locale.ROOT, "%.0f %% of a core", share));
-        final double[] aloneMs = new double[3 * seconds];
+        final double[] aloneMs = new double[(int) Math.ceil(3 * seconds)];
         for (int i = 0; i < aloneMs.length; i++) {
             aloneMs[i] = write(ledger);
             Interruption.require();

@@ -199,12 +199,9 @@ final class BenchCommandTest {
         return output;
     }
 
-    static ProcessBuilder command(final String... words) {
-        final List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.add("@" + Path.of(System.getProperty("venation.root"), ".config", "jvm.options"));
-        command.add("-XX:TieredStopAtLevel=1"); // no test checks the measured values
-        command.addAll(List.of("-cp", TestLauncher.classPath(), "io.venation.cli.VenationMain"));
+    static ProcessBuilder command(final String... words) throws IOException, InterruptedException {
+        final List<String> command =
+                new ArrayList<>(TestLauncher.command(List.of(words).contains("kernels")));
         command.addAll(List.of(words));
         return new ProcessBuilder(command);
     }

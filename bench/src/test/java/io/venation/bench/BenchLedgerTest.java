@@ -13,7 +13,7 @@ final class BenchLedgerTest {
     @ParameterizedTest
     @CsvSource({"--entries 100 --hand-overs 1, 13", "--trust nobody --pause 1, 8"})
     void shouldPrintRows(final String options, final int rowCount) throws IOException, InterruptedException {
-        final String command = "bench ledger --seconds 1 --warm-up 0 --rounds 1 --json " + options;
+        final String command = "bench ledger --seconds 0.2 --warm-up 0 --rounds 1 --json " + options;
         final List<Object> rows = JSON.std.listFrom(BenchCommandTest.output(command.split(" ")));
         assertEquals(rowCount, rows.size(), rows::toString);
     }

@@ -1,68 +1,111 @@
 package io.venation.bench;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.agrona.IoUtil;
 
-/** Writes a script that stands for {@code venation} in the commands of documents. It does not build the project. */
+/** Starts {@code venation} for the tests, with a cache of classes as the launcher has it. It does not build the project. */
 final class TestLauncher {
+    private static final Path ROOT = Path.of(System.getProperty("venation.root"));
+
     /** Exists after {@code mvn package}. */
-    static final Path LIB = Path.of(System.getProperty("venation.root"), "transport-aeron/target/lib");
+    static final Path LIB = ROOT.resolve("transport-aeron/target/lib");
 
-    private static final Path ARCHIVE =
-            LIB.resolveSibling("classes-" + ProcessHandle.current().pid() + ".jsa");
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
+    /** If Maven has not packaged the product in this run, {@link #LIB} can be out of date. */
+    private static final boolean IS_PACKAGED =
+            CLASS_PATH.contains(LIB.resolveSibling("transport-aeron-").toString());
 
-    static {
-        ARCHIVE.toFile().deleteOnExit();
-    }
+    private static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    /** No test checks a measured value. */
+    private static final String FAST_COMPILER = "-XX:TieredStopAtLevel=1";
+
+    private static final String MAIN = "io.venation.cli.VenationMain";
+    private static final Path CACHES = ROOT.resolve("bench/target/class-archive");
 
     private TestLauncher() {}
 
-    /**
-     * Returns the class path of this JVM, with BouncyCastle as the launcher has it. Each process would otherwise check the signature of
-     * the original jar.
-     */
-    static String classPath() {
-        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .map(entry -> {
-                    final String name = new File(entry).getName();
-                    return name.startsWith("bcprov-") && Files.exists(LIB.resolve(name))
-                            ? LIB.resolve(name).toString()
-                            : entry;
-                })
-                .collect(Collectors.joining(File.pathSeparator));
+    /** Returns the words that start the command with the benchmarks. The processes that it starts inherit its cache. */
+    static List<String> command(final boolean needsVectors) throws IOException, InterruptedException {
+        if (IS_PACKAGED && !needsVectors) {
+            return packaged(File.pathSeparator + CLASS_PATH);
+        }
+        return List.of(JAVA, "@" + ROOT.resolve(".config/jvm.options"), FAST_COMPILER, "-cp", CLASS_PATH, MAIN);
     }
 
-    /** Writes the script. Its commands use the directory of the script as the home of their user. */
-    static void write(final Path script) throws IOException {
-        final String home = "-Duser.home=" + script.getParent();
-        final List<String> ofTests = new ArrayList<>(BenchCommandTest.command().command());
-        ofTests.add(1, home);
-        // The first command archives its classes, so that the others start faster. That works only with jars.
-        final List<String> packaged = List.of(
-                ofTests.getFirst(),
-                home,
-                "@" + LIB.resolve("jvm.options"),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+AutoCreateSharedArchive",
-                "-XX:SharedArchiveFile=" + ARCHIVE,
+    private static List<String> packaged(final String otherJars) throws IOException, InterruptedException {
+        // The jars have fixed times, so only the checksum of the build tells whether a cache belongs to them.
+        final Path cache =
+                CACHES.resolve(Files.readString(LIB.resolve("build")).strip() + "-" + Runtime.version() + ".aot");
+        if (Files.notExists(cache) && !create(cache)) {
+            return java(otherJars, MAIN);
+        }
+        return java(
+                otherJars,
+                "-XX:AOTCache=" + cache,
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-AOTReplayTraining", // see TriedNode
                 "-Xlog:aot*=off,cds*=off:stderr",
-                "-cp",
-                LIB + "/*",
-                ofTests.getLast());
+                MAIN);
+    }
+
+    private static List<String> java(final String otherJars, final String... words) {
+        final List<String> command = new ArrayList<>(
+                List.of(JAVA, "@" + LIB.resolve("jvm.options"), FAST_COMPILER, "-cp", LIB + "/*" + otherJars));
+        command.addAll(List.of(words));
+        return command;
+    }
+
+    /** Creates the cache that all JVMs with tests share. Returns false at once if another JVM is creating it. */
+    private static synchronized boolean create(final Path cache) throws IOException, InterruptedException {
+        try (FileChannel lock = FileChannel.open(
+                CACHES.resolveSibling("class-archive.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            if (lock.tryLock() == null || Files.exists(cache)) {
+                return Files.exists(cache);
+            }
+            IoUtil.delete(CACHES.toFile(), true);
+            final Path content = Files.createDirectories(CACHES.resolve("content"));
+            Files.writeString(content.resolve("file"), "content");
+            final Path created = CACHES.resolve("new.aot");
+            final Process training = new ProcessBuilder(java(
+                            "",
+                            "-XX:AOTCacheOutput=" + created,
+                            "-Dvenation.line.loopback=true",
+                            "io.venation.cli.CacheTraining",
+                            content.toString(),
+                            CACHES.resolve("work").toString()))
+                    .redirectErrorStream(true)
+                    .start();
+            final String output = new String(training.getInputStream().readAllBytes());
+            assertEquals(0, training.waitFor(), output);
+            Files.move(created, cache);
+            return true;
+        }
+    }
+
+    /** Writes a script that stands for {@code venation} in the commands of documents. They use its directory as their user's home. */
+    static void write(final Path script) throws IOException, InterruptedException {
+        final List<String> ofBench = command(false);
         Files.writeString(
                 script,
-                "#!/bin/sh\n[ \"$1\" != bench ] || " + exec(ofTests) + exec(Files.exists(LIB) ? packaged : ofTests));
+                "#!/bin/sh\n[ \"$1\" != bench ] || " + exec(script, ofBench)
+                        + exec(script, IS_PACKAGED ? packaged("") : ofBench));
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    private static String exec(final List<String> words) {
+    private static String exec(final Path script, final List<String> command) {
+        final List<String> words = new ArrayList<>(command);
+        words.add(1, "-Duser.home=" + script.getParent());
         return "exec '" + String.join("' '", words) + "' \"$@\"\n";
     }
 }
