@@ -79,7 +79,7 @@ public final class BenchAllCommand implements VenationCommand {
     @Option(
             names = "--millis",
             paramLabel = "N",
-            description = "Duration of each measurement; twice that for latency (default " + MILLIS
+            description = "Duration of each turn of throughput; the other topics use multiples of it (default " + MILLIS
                     + " ms, with --quick " + QUICK_MILLIS + ").")
     private Integer millis;
 

@@ -10,6 +10,15 @@ interface FrameWay extends AutoCloseable {
     int send();
 
     /**
+     * Continues with the frames that {@link #send} has counted but not yet published. The sending thread calls it. It never waits.
+     *
+     * @return true if no such frame remains.
+     */
+    default boolean flush() {
+        return true;
+    }
+
+    /**
      * Takes the frames that have arrived, and reads or verifies them.
      *
      * @return the number of frames received, or 0 if none has arrived.

@@ -81,8 +81,8 @@ final class PingPong {
     }
 
     /**
-     * Sends each frame when the previous one has returned, and returns the round-trip times in nanoseconds. A pause counts only once. So
-     * the high percentiles are lower than at a fixed rate, and they depend less on other work of the machine.
+     * Sends each frame when the previous one has returned, and returns the round-trip times in nanoseconds. A pause counts only once, so
+     * the high percentiles depend less on the pauses of the machine than at a fixed rate.
      */
     static Histogram backToBack(final ThreadPair threads, final Ends ends, final long durationNs)
             throws InterruptedException, ExecutionException {
@@ -107,9 +107,11 @@ final class PingPong {
         do {
             final long sentNs = System.nanoTime();
             while (!frames.send(sentNs) && !echo.isDone()) {
+                Throughput.requireProgress(sentNs);
                 Thread.yield();
             }
             while (frames.poll(onStamp) == 0 && !echo.isDone()) {
+                Throughput.requireProgress(sentNs);
                 Thread.yield();
             }
         } while (System.nanoTime() - endNs < 0 && !echo.isDone());

@@ -63,8 +63,8 @@ final class Report {
                 "One thread fills frames by a copy, and another one reads or verifies them. The red line is the rate at which"
                         + " one core copies memory that is in no cache. A ring is faster than that if it stays in the caches.";
             case LATENCY ->
-                "Frames are due 2,000 times per second. The time starts when a frame is due, so a pause counts for each frame"
-                        + " that it delays. A sealed round trip has two seals and two verifications."
+                "Each frame starts when the previous one has returned, so a pause counts only once. venation bench latency measures the"
+                        + " delays at a fixed rate. With two cores, p90 and p99 include waits for the media driver. A sealed round trip has two seals and two verifications."
                         + " The chart shows all rounds, also those that the table omits.";
             case SCALING -> "Each thread seals its own frames, which stay in its cache.";
             case STAGES ->

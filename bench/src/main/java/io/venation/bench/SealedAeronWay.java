@@ -27,16 +27,23 @@ final class SealedAeronWay implements FrameWay, FrameBlockHandler {
 
     @Override
     public int send() {
+        int count = 0;
         if (batch.count() == 0) {
             if (publication.tryClaim(batch, FrameBatch.LIMIT) < 0) {
                 return 0;
             }
-            for (int i = 0; i < batch.count(); i++) {
+            count = batch.count();
+            for (int i = 0; i < count; i++) {
                 source.fill(batch.frame(i).buffer(), 0);
             }
         }
-        final int count = batch.count();
-        return batch.commit() < 0 ? 0 : count;
+        batch.commit(); // if a fragmented batch does not fit, the next call continues it
+        return count;
+    }
+
+    @Override
+    public boolean flush() {
+        return (batch.count() == 0 || batch.commit() >= 0) && publication.flush() == 0;
     }
 
     @Override

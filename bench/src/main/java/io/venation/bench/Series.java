@@ -16,7 +16,7 @@ record Series(Topic topic, String name, double[][] rounds, Series baseline) {
     /** Tells what a figure measures. */
     enum Topic {
         THROUGHPUT("Throughput against memory bandwidth", "GB/s"),
-        LATENCY("Round trip of one frame", "µs"),
+        LATENCY("Round trips, back to back", "µs"),
         SCALING("Sealing by threads", "GB/s"),
         STAGES("Cost of each stage of a frame", "µs per frame"),
         DISTANCE("Distance between the two cores", "ns");

@@ -122,31 +122,51 @@ final class Throughput {
      */
     static double burst(final ThreadPair threads, final FrameWay frames, final long durationNs)
             throws InterruptedException, ExecutionException {
-        final Future<Window> sending = threads.onSender(() -> window(frames::send, System.nanoTime(), durationNs));
+        final long startNs = System.nanoTime();
+        final Future<Long> sending = threads.onSender(() -> sendAll(frames, startNs, durationNs));
         try {
-            return threads.onReceiver(() -> receiveAll(frames, sending)).get().gbPerS();
+            return threads.onReceiver(() -> receiveAll(frames, startNs, sending))
+                    .get()
+                    .gbPerS();
         } finally {
             sending.get(); // also after a failure, because the caller closes the transport
         }
     }
 
-    private static Window receiveAll(final FrameWay frames, final Future<Window> sending)
+    /** Returns the number of frames. */
+    private static long sendAll(final FrameWay frames, final long startNs, final long durationNs) {
+        final long count = window(frames::send, startNs, durationNs).frames;
+        final long endNs = System.nanoTime();
+        while (!frames.flush()) {
+            requireProgress(endNs);
+            Thread.yield();
+        }
+        return count;
+    }
+
+    private static Window receiveAll(final FrameWay frames, final long startNs, final Future<Long> sending)
             throws InterruptedException, ExecutionException {
         final IdleStrategy idle = idleStrategy();
-        final long beginNs = System.nanoTime();
         long received = 0;
-        long lastNs = beginNs;
-        while (!sending.isDone() || received < sending.get().frames) {
+        long lastNs = startNs;
+        while (!sending.isDone() || received < sending.get()) {
             final int count = frames.receive();
             idle.idle(count);
             received += count;
             if (count > 0) {
                 lastNs = System.nanoTime();
-            } else if (sending.isDone() && System.nanoTime() - lastNs > SILENCE_NS) {
-                throw new CommandFailure("a transport has not delivered its frames within a minute");
+            } else if (sending.isDone()) {
+                requireProgress(lastNs);
             }
         }
-        return new Window(received, Math.max(System.nanoTime() - beginNs, sending.get().elapsedNs), 0, 0);
+        return new Window(received, System.nanoTime() - startNs, 0, 0);
+    }
+
+    /** Fails if the last progress was more than a minute ago. */
+    static void requireProgress(final long lastNs) {
+        if (System.nanoTime() - lastNs > SILENCE_NS) {
+            throw new CommandFailure("a transport has not delivered its frames within a minute");
+        }
     }
 
     private static IdleStrategy idleStrategy() {

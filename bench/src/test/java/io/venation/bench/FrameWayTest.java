@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.aeron.LatticePlane;
+import io.venation.aeron.PlaneContext;
 import io.venation.cli.CommandFailure;
 import io.venation.frame.LatticeFrame;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that each transport delivers all frames in order, notices a wrong frame, and leaves no files. */
@@ -51,6 +54,20 @@ final class FrameWayTest {
                 ThreadPair threads = new ThreadPair()) {
             for (int i = 0; i < 100; i++) {
                 assertTrue(Throughput.burst(threads, frames, 0) > 0);
+                assertEquals(0, threads.onReceiver(frames::receive).get());
+            }
+        }
+    }
+
+    /** Workers publish a batch after its commit. A small MTU cuts a batch into fragments, which need not fit at once. */
+    @ParameterizedTest
+    @CsvSource({"1, aeron:ipc", "0, aeron:ipc?mtu=1408|term-length=512k"})
+    void shouldEndABurstWithItsLastBatch(final int workers, final String channel) throws Exception {
+        try (LatticePlane plane = LatticePlane.launch(new PlaneContext().sealWorkers(workers));
+                FrameWay frames = new AeronWays(plane).sealed(channel);
+                ThreadPair threads = new ThreadPair()) {
+            for (int count = 0; count < 10; ) {
+                count += Throughput.burst(threads, frames, 5_000_000) > 0 ? 1 : 0; // 0 without a connection or a window
                 assertEquals(0, threads.onReceiver(frames::receive).get());
             }
         }
