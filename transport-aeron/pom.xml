@@ -213,16 +213,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <id>jdk25</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <!-- One more than in the other modules. With three, these tests left a sixth of two cores idle. -->
-        <test.processes>4</test.processes>
-      </properties>
-    </profile>
     <!-- adds Jazzer, which searches for inputs that break a decoder -->
     <profile>
       <id>long</id>
