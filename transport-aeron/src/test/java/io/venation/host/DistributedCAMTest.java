@@ -407,7 +407,7 @@ final class DistributedCAMTest {
             root.write(digest);
             assertTrue(cam.unpin(digest));
             cam.sweep();
-            while (node.status().join().stored().frameCount() > 100) { // the other files are small
+            while (node.status().join().stored().frameCount() > 2) { // the other file and the marks
                 TimeUnit.MILLISECONDS.sleep(50);
             }
         } catch (final IOException | InterruptedException e) {
