@@ -73,14 +73,15 @@ public final class BenchAllCommand implements VenationCommand {
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "45",
-            description = "Rounds in each JVM (default ${DEFAULT-VALUE}).")
+            description = "Rounds in each JVM; scaling has a quarter as many (default ${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(
             names = "--millis",
             paramLabel = "N",
-            description = "Duration of each turn of throughput; the other topics use multiples of it (default " + MILLIS
-                    + " ms, with --quick " + QUICK_MILLIS + ").")
+            description =
+                    "Duration of each turn of throughput; twice that for latency, four times for scaling, a quarter for the stages (default "
+                            + MILLIS + " ms, with --quick " + QUICK_MILLIS + ").")
     private Integer millis;
 
     @Option(

@@ -47,10 +47,10 @@ import picocli.CommandLine.Spec;
                     + " the flight recorder records the metrics. The third measurement of a round adds the default events of the JVM,"
                     + " with its profiler. The counters of a stream cannot be turned off.",
             "",
-            "\"Change\" is the median ratio of whole seconds with and without monitoring. \"Change by the reading\" has less"
-                    + " noise. It compares the 60 ms in which the client and the recorder read the metrics with 60 ms before and after."
-                    + " It is the mean loss, as a part of the second. It omits work at other times, such as that of the profiler."
-                    + " Without monitoring, it shows the error of the method.",
+            "\"Change\" compares whole seconds with and without monitoring. \"Change by the reading\" has less noise. It"
+                    + " compares the 60 ms around a reading of the metrics with 60 ms on each side, and gives the mean difference as a"
+                    + " percentage of the second's frames. It omits work at other times, such as profiling. Negative means slower."
+                    + " The row without monitoring shows the error of the method.",
             "",
             "Example:",
             "  venation bench monitoring --rounds 100"
@@ -148,7 +148,7 @@ public final class BenchMonitoringCommand implements VenationCommand {
             return count;
         }
 
-        /** Compares the reading with the outer slices. Slices 2 and 5 do not count, so that a long reading cannot lower the others. */
+        /** Compares slices 3 and 4 with the outer ones. Slices 2 and 5 are gaps, so a long reading does not lower the baseline. */
         long missingFrames() {
             return (frames[0] + frames[1] + frames[6] + frames[7]) / 2 - frames[3] - frames[4];
         }
@@ -212,7 +212,7 @@ public final class BenchMonitoringCommand implements VenationCommand {
                 (double) otherNs / (Throughput.RESUME_NS + WINDOW_NS));
     }
 
-    /** Reads both views at a time. Returns their length. */
+    /** Waits until {@code dueNs}, then reads both views. Returns their total length. */
     private static int read(final StatusPage page, final long dueNs) throws IOException, InterruptedException {
         TimeUnit.NANOSECONDS.sleep(dueNs - System.nanoTime());
         int length = 0;

@@ -34,7 +34,7 @@ final class Survey {
 
     private final int rounds;
     private final long durationNs;
-    /** The warm-up of each figure takes as long as all its rounds. */
+    /** Duration of a warm-up, except for the stages. */
     private final long warmUpNs;
 
     private final List<Series> series = new ArrayList<>();
