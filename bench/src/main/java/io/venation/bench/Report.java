@@ -63,8 +63,9 @@ final class Report {
                 "One thread fills frames by a copy, and another one reads or verifies them. The red line is the rate at which"
                         + " one core copies memory that is in no cache. A ring is faster than that if it stays in the caches.";
             case LATENCY ->
-                "Each frame starts when the previous one has returned, so a pause counts only once. venation bench latency measures the"
-                        + " delays at a fixed rate. With two cores, p90 and p99 include waits for the media driver. A sealed round trip has two seals and two verifications."
+                "Each round trip starts when the previous one ends, so a pause delays only one of them. With two cores, p90 and p99"
+                        + " can include waits for the media driver. The command venation bench latency sends at a fixed rate instead."
+                        + " A sealed round trip has two seals and two verifications."
                         + " The chart shows all rounds, also those that the table omits.";
             case SCALING -> "Each thread seals its own frames, which stay in its cache.";
             case STAGES ->
