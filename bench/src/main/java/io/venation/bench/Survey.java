@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.HdrHistogram.Histogram;
 import org.agrona.CloseHelper;
@@ -66,15 +67,20 @@ final class Survey {
         series.add(new Series(topic, name, new double[][] {values}, Results.find(series, topic, baseline)));
     }
 
-    /** Opens the transports, and measures each one in each round. Adds the shortest distance between the cores during each round. */
+    /**
+     * Opens the transports on a new plane, and measures each one in each round. Adds the shortest distance between the cores during each
+     * round.
+     */
     private <T extends AutoCloseable> void takeTurns(
-            final Topic topic, final Map<String, Supplier<T>> transports, final Turn<T> turn)
+            final Topic topic, final Function<LatticePlane, Map<String, Supplier<T>>> transports, final Turn<T> turn)
             throws IOException, InterruptedException, ExecutionException {
         final Map<String, T> open = new LinkedHashMap<>();
         final double[] distancesNs = new double[rounds];
+        LatticePlane plane = null;
         try (ThreadPair threads = new ThreadPair()) {
             threads.pin();
-            transports.forEach((name, transport) -> open.put(name, transport.get()));
+            plane = threads.startThreads(LatticePlane::launch);
+            transports.apply(plane).forEach((name, transport) -> open.put(name, transport.get()));
             for (int round = FIRST_ROUND; round < rounds; round++) {
                 double distanceNs = threads.distanceNs();
                 for (final Map.Entry<String, T> transport : open.entrySet()) {
@@ -85,7 +91,7 @@ final class Survey {
                 distancesNs[Math.max(0, round)] = distanceNs;
             }
         } finally {
-            CloseHelper.closeAll(open.values());
+            CloseHelper.closeAll(() -> CloseHelper.closeAll(open.values()), plane);
         }
         if (!Double.isNaN(distancesNs[0])) {
             add(Topic.DISTANCE, topic.distanceName(), distancesNs, null);
@@ -93,20 +99,23 @@ final class Survey {
     }
 
     private void throughput() throws IOException, InterruptedException, ExecutionException {
-        final Map<String, Supplier<FrameWay>> ways = new LinkedHashMap<>(Map.of(MEMORY, CopyWay::new));
         final Map<String, String> baselines = new HashMap<>();
         final Map<String, double[]> gbPerS = new LinkedHashMap<>();
-        try (LatticePlane plane = LatticePlane.launch()) {
-            final AeronWays aeron = new AeronWays(plane);
-            addWays(ways, baselines, "ring ", BenchRingCommand.ways());
-            addWays(ways, baselines, "ipc ", new BenchIpcCommand().ways(aeron));
-            addWays(ways, baselines, "udp ", new BenchUdpCommand().ways(aeron));
-            takeTurns(Topic.THROUGHPUT, ways, (threads, name, way, round) -> {
-                gbPerS.computeIfAbsent(name, _ -> new double[rounds])[Math.max(0, round)] =
-                        Throughput.burst(threads, way, round == FIRST_ROUND ? warmUpNs : durationNs);
-            });
-        }
+        takeTurns(Topic.THROUGHPUT, plane -> ways(plane, baselines), (threads, name, way, round) -> {
+            gbPerS.computeIfAbsent(name, _ -> new double[rounds])[Math.max(0, round)] =
+                    Throughput.burst(threads, way, round == FIRST_ROUND ? warmUpNs : durationNs);
+        });
         gbPerS.forEach((name, values) -> add(Topic.THROUGHPUT, name, values, baselines.get(name)));
+    }
+
+    /** Returns the transports of throughput by name, and adds the name of each one's baseline to a map. */
+    private static Map<String, Supplier<FrameWay>> ways(final LatticePlane plane, final Map<String, String> baselines) {
+        final Map<String, Supplier<FrameWay>> ways = new LinkedHashMap<>(Map.of(MEMORY, CopyWay::new));
+        final AeronWays aeron = new AeronWays(plane);
+        addWays(ways, baselines, "ring ", BenchRingCommand.ways());
+        addWays(ways, baselines, "ipc ", new BenchIpcCommand().ways(aeron));
+        addWays(ways, baselines, "udp ", new BenchUdpCommand().ways(aeron));
+        return ways;
     }
 
     /** Compares raw frames with the memory, encrypted ones with open ones, and all others with raw ones. */
@@ -130,24 +139,26 @@ final class Survey {
 
     private void latency() throws IOException, InterruptedException, ExecutionException {
         final Map<String, double[]> micros = new LinkedHashMap<>();
-        try (LatticePlane plane = LatticePlane.launch()) {
-            final Map<String, Supplier<PingPong.Ends>> all = new LinkedHashMap<>();
-            addEnds(all, plane, "ipc ", () -> AeronWays.IPC + "?" + TERM);
-            addEnds(all, plane, "udp ", () -> AeronWays.loopback() + "|" + TERM);
-            takeTurns(Topic.LATENCY, all, (threads, name, ends, round) -> {
-                final Histogram histogram =
-                        PingPong.backToBack(threads, ends, round == FIRST_ROUND ? warmUpNs : 2 * durationNs);
-                if (round >= 0) {
-                    roundTrips.computeIfAbsent(name, _ -> new Histogram(3)).add(histogram);
-                    for (final String percentile : PERCENTILES) {
-                        micros.computeIfAbsent(name + " p" + percentile, _ -> new double[rounds])[round] =
-                                histogram.getValueAtPercentile(Double.parseDouble(percentile)) / 1e3;
-                    }
+        takeTurns(Topic.LATENCY, Survey::ends, (threads, name, ends, round) -> {
+            final Histogram histogram =
+                    PingPong.backToBack(threads, ends, round == FIRST_ROUND ? warmUpNs : 2 * durationNs);
+            if (round >= 0) {
+                roundTrips.computeIfAbsent(name, _ -> new Histogram(3)).add(histogram);
+                for (final String percentile : PERCENTILES) {
+                    micros.computeIfAbsent(name + " p" + percentile, _ -> new double[rounds])[round] =
+                            histogram.getValueAtPercentile(Double.parseDouble(percentile)) / 1e3;
                 }
-            });
-        }
+            }
+        });
         micros.forEach((name, values) ->
                 add(Topic.LATENCY, name, values, name.contains(" sealed ") ? name.replace(" sealed ", " raw ") : null));
+    }
+
+    private static Map<String, Supplier<PingPong.Ends>> ends(final LatticePlane plane) {
+        final Map<String, Supplier<PingPong.Ends>> all = new LinkedHashMap<>();
+        addEnds(all, plane, "ipc ", () -> AeronWays.IPC + "?" + TERM);
+        addEnds(all, plane, "udp ", () -> AeronWays.loopback() + "|" + TERM);
+        return all;
     }
 
     private static void addEnds(

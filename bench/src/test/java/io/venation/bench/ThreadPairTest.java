@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -42,5 +44,30 @@ final class ThreadPairTest {
             assertEquals(all, processors());
             assertTrue(threads.distanceNs() > 0);
         }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldStartThreadsBesideTheReceiverUnlessAProcessorIsSpare() throws Exception {
+        final String all = processors();
+        final boolean hasSpareProcessor = count(all) > 2;
+        try (ThreadPair threads = new ThreadPair()) {
+            threads.pin();
+            final FutureTask<String> ofNewThread = new FutureTask<>(ThreadPairTest::processors);
+            threads.startThreads(() -> Thread.ofPlatform().start(ofNewThread));
+            assertEquals(
+                    hasSpareProcessor
+                            ? all
+                            : threads.onReceiver(ThreadPairTest::processors).get(),
+                    ofNewThread.get());
+        }
+    }
+
+    /** Counts the processors in a list such as "0-3,8". */
+    private static int count(final String list) {
+        return Stream.of(list.split(","))
+                .map(range -> range.split("-"))
+                .mapToInt(ends -> Integer.parseInt(ends[ends.length - 1]) - Integer.parseInt(ends[0]) + 1)
+                .sum();
     }
 }
