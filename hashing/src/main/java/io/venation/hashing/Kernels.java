@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * Chooses the {@link FrameKernels} of this process. Any thread.
  *
  * <p>The first available mechanism is used: native code if its library loads, then the Vector API if its module is
- * present, then plain Java. No speed is measured. Before its first use, a mechanism must give the right results for
- * known inputs; this is checked once per process.
+ * present and the JVM uses its optimizing compiler, then plain Java. No speed is measured. Before its first use, a mechanism must give
+ * the right results for known inputs; this is checked once per process.
  */
 public final class Kernels {
     /** System property that overrides the choice: {@code auto}, {@code native}, {@code vector} or {@code scalar}. */
@@ -94,7 +94,7 @@ public final class Kernels {
 
     private static Mechanism firstAvailable() {
         for (final Mechanism mechanism : Mechanism.values()) {
-            if (cause(mechanism).isEmpty()) {
+            if (cause(mechanism).isEmpty() && (mechanism != Mechanism.VECTOR || VectorFrameKernels.isOptimized())) {
                 return mechanism;
             }
         }

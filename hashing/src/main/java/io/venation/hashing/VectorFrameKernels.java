@@ -23,7 +23,10 @@ public final class VectorFrameKernels implements FrameKernels {
     private static final String AVX_FLAG = "UseAVX";
     private static final int AVX2 = 2;
     private static final int AVX512 = 3;
-    private static final int AVX = avx();
+    private static final int OPTIMIZING_LEVEL = 4;
+    /** The AVX level that the JVM uses, or −1 on CPUs other than x86. Only this JVM option gives the exact level. */
+    private static final int AVX = option(AVX_FLAG);
+
     private static final boolean VECTOR_R96 = AVX < 0 || AVX >= AVX512 || bits() > 128;
 
     private final Blake3VectorKernel blake3 = new Blake3VectorKernel();
@@ -54,18 +57,21 @@ public final class VectorFrameKernels implements FrameKernels {
         return bits() < 128 ? "the JVM prefers vectors of " + bits() + " bits, but at least 128 are needed" : null;
     }
 
+    /** Returns whether the JVM uses its optimizing compiler. Without it, each operation on a vector allocates objects. */
+    static boolean isOptimized() {
+        final int level = option("TieredStopAtLevel");
+        return level < 0 || level >= OPTIMIZING_LEVEL;
+    }
+
     private static int bits() {
         return Blake3VectorKernel.LANES * Integer.SIZE;
     }
 
-    /**
-     * Returns the AVX level that the JVM uses, or −1 on CPUs other than x86. Only this JVM option gives the exact
-     * level.
-     */
-    private static int avx() {
+    /** Returns the value of a JVM option, or −1 if this JVM does not have the option. */
+    private static int option(final String name) {
         try {
             return Integer.parseInt(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
-                    .getVMOption(AVX_FLAG)
+                    .getVMOption(name)
                     .getValue());
         } catch (final IllegalArgumentException e) {
             return -1;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.nativehash.NativeLibrary;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,28 @@ final class KernelsTest {
         final Mechanism expected = NativeLibrary.isAvailable() ? Mechanism.NATIVE : withoutNative;
         assertEquals(expected, Kernels.select().mechanism());
         assertEquals(expected, Kernels.select("auto").mechanism());
+    }
+
+    /** Prints the mechanism that a JVM chooses. */
+    static final class Choice {
+        public static void main(final String[] arguments) {
+            System.out.print(Kernels.select().mechanism());
+        }
+    }
+
+    @Test
+    void shouldPreferPlainJavaWithoutTheOptimizingCompiler() throws IOException {
+        final Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "@" + Path.of(System.getProperty("venation.root"), ".config/jvm.options"),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Dvenation.native.library=/no/such/library.so",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Choice.class.getName())
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        assertEquals("SCALAR", new String(process.getInputStream().readAllBytes()));
     }
 
     @Test
