@@ -72,12 +72,12 @@ record Results(
 
     /**
      * The host of a virtual machine can move two cores, so that they share a cache for a while. A raw ring is then several times as fast.
-     * The usual distance is the upper quartile. That is the long distance, unless more than 75 % of the rounds have the short one.
+     * The usual distance is the 95th percentile. That is the long distance, unless at least 95 % of the rounds have the short one.
      */
     private static void omitNearRounds(final double[][] rounds, final double[][] distances) {
         final double[] sorted =
                 Stream.of(distances).flatMapToDouble(Arrays::stream).sorted().toArray();
-        final double limit = NEAR_FACTOR * sorted[sorted.length * 3 / 4];
+        final double limit = NEAR_FACTOR * sorted[(sorted.length - 1) * 95 / 100];
         for (int jvm = 0; jvm < rounds.length; jvm++) {
             for (int round = 0; round < rounds[jvm].length; round++) {
                 if (distances[jvm][round] < limit) {

@@ -114,8 +114,20 @@ final class ResultsTest {
         assertTrue(join(10, 10, 0, 0, 0, 0, 0).doubts().contains("Fewer than 6 JVMs have usable rounds."));
     }
 
+    /** A real run had the short distance in 80 % of its rounds, and the next run in 56 %. */
     @Test
-    void shouldKeepNearRoundsIfTheyAreUsual() {
+    void shouldOmitNearRoundsEvenIfTheyAreTheMajority() {
+        assertEquals(
+                0.25,
+                join(10, 10, 10, 10, 7, 6)
+                        .of(Topic.THROUGHPUT)
+                        .getLast()
+                        .ratio()
+                        .median());
+    }
+
+    @Test
+    void shouldKeepNearRoundsIfAlmostAllAreNear() {
         final Results near = join(10, 10, 10, 10, 9, 8);
         assertEquals(0.05, near.of(Topic.THROUGHPUT).getLast().ratio().median());
         assertFalse(near.verdict().contains("omit"), near.verdict());
