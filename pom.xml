@@ -55,6 +55,8 @@
          A young generation of fixed size avoids page faults, which are slow in a virtual machine. -->
     <test.options>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
       -XX:Tier4BackEdgeThreshold=400000 -Xmn128m</test.options>
+    <!-- see profile linux -->
+    <test.pages/>
     <junit.version>6.1.3</junit.version>
     <slf4j.version>2.0.17</slf4j.version>
   </properties>
@@ -338,7 +340,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <argLine>@${venation.root}/.config/jvm.options ${test.options} -ea</argLine>
+            <argLine>@${venation.root}/.config/jvm.options ${test.options} ${test.pages} -ea</argLine>
             <forkCount>${test.processes}</forkCount>
             <!-- the same order on each machine; in bench, the longest class is then among the first -->
             <runOrder>alphabetical</runOrder>
@@ -452,6 +454,18 @@
   </build>
 
   <profiles>
+    <!-- Huge pages save page faults. Other systems do not know this option. -->
+    <profile>
+      <id>linux</id>
+      <activation>
+        <os>
+          <name>linux</name>
+        </os>
+      </activation>
+      <properties>
+        <test.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off:stderr</test.pages>
+      </properties>
+    </profile>
     <!-- A jar has the modes of its files. A release must not depend on the umask. transport-aeron makes the packages. -->
     <profile>
       <id>dist</id>

@@ -15,6 +15,9 @@
     <module.name>io.venation.transport</module.name>
     <!-- tests of gigabytes and of tens of thousands of files; -DexcludedGroups= runs them too, as .ci/run does -->
     <excludedGroups>large</excludedGroups>
+    <!-- Most of these tests start and stop drivers and nodes, and gain nothing from the optimizing compiler. See ClassArchive for the
+         counters. The profile long uses the defaults. -->
+    <test.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -Xmn128m -Daeron.counters.buffer.length=1m</test.options>
     <!-- the launcher builds without the archive -->
     <archive.skip>false</archive.skip>
   </properties>
@@ -216,6 +219,9 @@
     <!-- adds Jazzer, which searches for inputs that break a decoder -->
     <profile>
       <id>long</id>
+      <properties>
+        <test.options>-Xmn128m</test.options>
+      </properties>
       <dependencies>
         <dependency>
           <groupId>com.code-intelligence</groupId>

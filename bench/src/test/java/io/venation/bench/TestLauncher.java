@@ -30,6 +30,9 @@ final class TestLauncher {
     /** No test checks a measured value. */
     private static final String FAST_COMPILER = "-XX:TieredStopAtLevel=1";
 
+    /** Each driver would touch 40 MiB for the default number of counters. */
+    private static final String FEW_COUNTERS = "-Daeron.counters.buffer.length=1m";
+
     private static final String MAIN = "io.venation.cli.VenationMain";
     private static final Path CACHES = ROOT.resolve("bench/target/class-archive");
 
@@ -40,7 +43,7 @@ final class TestLauncher {
         if (IS_PACKAGED && !needsVectors) {
             return packaged(File.pathSeparator + CLASS_PATH);
         }
-        return List.of(JAVA, "@" + ROOT.resolve(".config/jvm.options"), FAST_COMPILER, "-cp", CLASS_PATH, MAIN);
+        return java(ROOT.resolve(".config/jvm.options"), CLASS_PATH, MAIN);
     }
 
     private static List<String> packaged(final String otherJars) throws IOException, InterruptedException {
@@ -55,13 +58,21 @@ final class TestLauncher {
                 "-XX:AOTCache=" + cache,
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-AOTReplayTraining", // see TriedNode
+                "-XX:ArchiveRelocationMode=0", // maps the cache without rewriting its addresses
                 "-Xlog:aot*=off,cds*=off:stderr",
                 MAIN);
     }
 
     private static List<String> java(final String otherJars, final String... words) {
-        final List<String> command = new ArrayList<>(
-                List.of(JAVA, "@" + LIB.resolve("jvm.options"), FAST_COMPILER, "-cp", LIB + "/*" + otherJars));
+        return java(LIB.resolve("jvm.options"), LIB + "/*" + otherJars, words);
+    }
+
+    private static List<String> java(final Path flags, final String classPath, final String... words) {
+        final List<String> command =
+                new ArrayList<>(List.of(JAVA, "@" + flags, FAST_COMPILER, FEW_COUNTERS, "-cp", classPath));
+        if (System.getProperty("os.name").equals("Linux")) {
+            command.addAll(List.of("-XX:+UseTransparentHugePages", "-Xlog:pagesize=off:stderr"));
+        }
         command.addAll(List.of(words));
         return command;
     }

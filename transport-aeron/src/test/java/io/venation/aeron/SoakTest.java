@@ -51,6 +51,8 @@ final class SoakTest {
                         "-Xms64m",
                         "-Xmx64m",
                         "-XX:+AlwaysPreTouch",
+                        "-XX:+IgnoreUnrecognizedVMOptions",
+                        "-XX:-UseTransparentHugePages", // the memory would grow in steps of 2 MiB
                         SoakProcess.class.getName(),
                         Long.toString(frameCount),
                         Boolean.toString(isSlow)))

@@ -98,7 +98,13 @@ final class ClassArchive {
                 directory.resolve("work").toString()));
         options.add("-XX:AOTCache=" + cache);
         options.addAll(TriedNode.COMPILE_ON_DEMAND);
-        options.add("-Xlog:aot*=off,cds*=off:stderr"); // the tests read all output
+        options.add("-XX:ArchiveRelocationMode=0"); // maps the cache without rewriting its addresses
+        options.add(
+                "-Daeron.counters.buffer.length=1m"); // 8,192 counters; each driver would touch 40 MiB for the default
+        if (System.getProperty("os.name").equals("Linux")) {
+            options.add("-XX:+UseTransparentHugePages");
+        }
+        options.add("-Xlog:aot*=off,cds*=off,pagesize=off:stderr"); // the tests read all output
         return options;
     }
 

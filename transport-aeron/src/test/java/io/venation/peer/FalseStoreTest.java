@@ -144,7 +144,9 @@ class FalseStoreTest {
                 final OpenRequestDecoder hello =
                         new OpenRequestDecoder().wrap(buffer, offset, header.blockLength(), header.version());
                 reply = new ControlWriter(
-                        driver.aeron().addExclusivePublication("aeron:ipc", hello.replyStreamId()), kernels);
+                        driver.aeron()
+                                .addExclusivePublication(SessionEndpoint.ipc().controlChannel(), hello.replyStreamId()),
+                        kernels);
                 frames = driver.aeron()
                         .addExclusivePublication(SessionEndpoint.ipc().frameChannel(), hello.framesStreamId());
                 until(() -> reply.isConnected() && frames.isConnected());
