@@ -33,11 +33,12 @@ record Results(
 
     private static final double NOISE_LIMIT = 0.1;
     private static final double LOAD_LIMIT = 0.1;
+    private static final int OMITTED_LIMIT_PERCENT = 75;
 
-    /** A round does not count if the distance between the cores was less than this part of the usual one. */
+    /** A round does not count if the distance between the cores was less than this part of the long one. */
     static final double NEAR_FACTOR = 2.0 / 3;
 
-    /** Joins the results of several JVMs, which have the same figures. Omits the rounds in which the cores were nearer than usual. */
+    /** Joins the results of several JVMs, which have the same figures. Omits the rounds in which the cores were near. */
     static Results join(final List<Results> all) {
         final List<Series> series = new ArrayList<>();
         for (final Series first : all.getFirst().series) {
@@ -72,7 +73,7 @@ record Results(
 
     /**
      * The host of a virtual machine can move two cores, so that they share a cache for a while. A raw ring is then several times as fast.
-     * The usual distance is the 95th percentile. That is the long distance, unless at least 95 % of the rounds have the short one.
+     * The 95th percentile counts as the long distance. If at least 95 % of the rounds have the short one, all rounds count.
      */
     private static void omitNearRounds(final double[][] rounds, final double[][] distances) {
         final double[] sorted =
@@ -119,6 +120,9 @@ record Results(
         if (series.stream().anyMatch(each -> each.baseline() != null && each.jvmCount() < Spread.COUNT_MINIMUM)) {
             doubts.add("Fewer than " + Spread.COUNT_MINIMUM + " JVMs have usable rounds.");
         }
+        if (Math.max(omittedPercent(Topic.THROUGHPUT), omittedPercent(Topic.LATENCY)) > OMITTED_LIMIT_PERCENT) {
+            doubts.add("More than " + OMITTED_LIMIT_PERCENT + " % of the rounds do not count.");
+        }
         if (foreignLoad > LOAD_LIMIT) {
             doubts.add("Other work took " + Math.round(100 * foreignLoad) + " % of the processor time.");
         }
@@ -140,7 +144,7 @@ record Results(
         final long ofLatency = omittedPercent(Topic.LATENCY);
         return ofThroughput + ofLatency == 0
                 ? verdict
-                : verdict + " The cores were nearer to each other than usual in " + ofThroughput
+                : verdict + " The cores were near to each other in " + ofThroughput
                         + " % of the rounds of throughput, and in " + ofLatency
                         + " % of those of latency. The figures omit these rounds.";
     }

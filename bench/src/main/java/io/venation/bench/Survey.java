@@ -3,6 +3,7 @@ package io.venation.bench;
 import io.venation.aeron.LatticePlane;
 import io.venation.bench.Series.Topic;
 import io.venation.cli.Interruption;
+import io.venation.tuning.Profile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,7 +80,9 @@ final class Survey {
         LatticePlane plane = null;
         try (ThreadPair threads = new ThreadPair()) {
             threads.pin();
-            plane = threads.startThreads(LatticePlane::launch);
+            plane = canShareACore(Profile.current())
+                    ? threads.startThreads(LatticePlane::launch)
+                    : LatticePlane.launch();
             transports.apply(plane).forEach((name, transport) -> open.put(name, transport.get()));
             for (int round = FIRST_ROUND; round < rounds; round++) {
                 double distanceNs = threads.distanceNs();
@@ -96,6 +99,11 @@ final class Survey {
         if (!Double.isNaN(distancesNs[0])) {
             add(Topic.DISTANCE, topic.distanceName(), distancesNs, null);
         }
+    }
+
+    /** Returns whether the driver has one thread, which leaves its core to the receiver when it has no work. */
+    private static boolean canShareACore(final Profile profile) {
+        return profile.threads() == Profile.Threads.SHARED && profile.idle() != Profile.Idle.SPIN;
     }
 
     private void throughput() throws IOException, InterruptedException, ExecutionException {

@@ -127,6 +127,14 @@ final class ResultsTest {
     }
 
     @Test
+    void shouldDoubtFiguresFromFewRounds() {
+        assertEquals(
+                List.of("More than 75 % of the rounds do not count."),
+                join(9, 9, 9, 9, 9, 9).doubts());
+        assertEquals(List.of(), join(3, 3, 3, 3, 3, 3).doubts());
+    }
+
+    @Test
     void shouldKeepNearRoundsIfAlmostAllAreNear() {
         final Results near = join(10, 10, 10, 10, 9, 8);
         assertEquals(0.05, near.of(Topic.THROUGHPUT).getLast().ratio().median());
