@@ -57,6 +57,8 @@
       -XX:Tier4BackEdgeThreshold=400000 -Xmn128m</test.options>
     <!-- see profile linux -->
     <test.pages/>
+    <!-- further options of one module -->
+    <test.module.options/>
     <junit.version>6.1.3</junit.version>
     <slf4j.version>2.0.17</slf4j.version>
   </properties>
@@ -340,7 +342,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <argLine>@${venation.root}/.config/jvm.options ${test.options} ${test.pages} -ea</argLine>
+            <argLine>@${venation.root}/.config/jvm.options ${test.options} ${test.pages} ${test.module.options} -ea</argLine>
             <forkCount>${test.processes}</forkCount>
             <!-- the same order on each machine; in bench, the longest class is then among the first -->
             <runOrder>alphabetical</runOrder>

@@ -15,9 +15,12 @@
     <module.name>io.venation.transport</module.name>
     <!-- tests of gigabytes and of tens of thousands of files; -DexcludedGroups= runs them too, as .ci/run does -->
     <excludedGroups>large</excludedGroups>
-    <!-- Most of these tests start and stop drivers and nodes, and gain nothing from the optimizing compiler. See ClassArchive for the
-         counters. The profile long uses the defaults. -->
-    <test.options>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -Xmn128m -Daeron.counters.buffer.length=1m</test.options>
+    <!-- Most of these tests start and stop drivers and nodes, and are faster without the optimizing compiler. That compiler can expose
+         races, so .ci/run and the profile long set level 4. -->
+    <test.compiler.level>1</test.compiler.level>
+    <!-- Level 1 would shrink the code cache to 48 MiB. ClassArchive explains the counters. -->
+    <test.module.options>-XX:TieredStopAtLevel=${test.compiler.level} -XX:ReservedCodeCacheSize=240m
+      -Daeron.counters.buffer.length=1m</test.module.options>
     <!-- the launcher builds without the archive -->
     <archive.skip>false</archive.skip>
   </properties>
@@ -220,7 +223,7 @@
     <profile>
       <id>long</id>
       <properties>
-        <test.options>-Xmn128m</test.options>
+        <test.compiler.level>4</test.compiler.level>
       </properties>
       <dependencies>
         <dependency>

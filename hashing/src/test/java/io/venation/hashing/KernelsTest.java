@@ -43,9 +43,10 @@ final class KernelsTest {
                         "-cp",
                         System.getProperty("java.class.path"),
                         Choice.class.getName())
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .redirectErrorStream(true)
                 .start();
-        assertEquals("SCALAR", new String(process.getInputStream().readAllBytes()));
+        final String output = new String(process.getInputStream().readAllBytes());
+        assertTrue(output.endsWith("SCALAR"), output);
     }
 
     @Test

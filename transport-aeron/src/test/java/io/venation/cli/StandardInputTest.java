@@ -1,6 +1,7 @@
 package io.venation.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -42,20 +43,21 @@ class StandardInputTest {
         assertEquals(1, roots.out().lines().count(), roots::toString);
     }
 
-    /** Without huge pages, this option makes the JVM print a warning. */
+    /** The JVM prints a warning if the young generation is larger than the initial heap. */
     @Test
     void shouldPrintNoWarningOfTheJvmWithTheData() throws Exception {
         final CommandRun put = CommandRun.withInput(new byte[] {'a'}, "store", "put", "--store", store.toString(), "-");
         final String root = put.out().lines().toList().getLast();
         final CommandRun cat = Forked.run(
                 List.of(),
-                Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseLargePages"),
+                Map.of("JAVA_TOOL_OPTIONS", "-Xms128m -Xmx1g -Xmn256m"),
                 "store",
                 "cat",
                 "--store",
                 store.toString(),
                 root);
         assertEquals("a", cat.out());
+        assertTrue(cat.err().contains("[warning]"), cat::toString);
     }
 
     private Forked put() throws Exception {
