@@ -456,7 +456,7 @@
   </build>
 
   <profiles>
-    <!-- Huge pages save page faults. Other systems do not know this option. -->
+    <!-- Huge pages reduce the page faults of the tests. Only a JVM on Linux accepts this option. -->
     <profile>
       <id>linux</id>
       <activation>

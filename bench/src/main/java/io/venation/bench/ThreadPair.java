@@ -63,8 +63,8 @@ final class ThreadPair implements AutoCloseable {
 
     /**
      * Runs a task that starts other threads, such as those of a media driver. If the pinned threads occupy all processors, the new threads
-     * stay on the receiver's processor. Otherwise Linux would move them between the two. A raw stream through shared memory was 1.5 times
-     * as fast with the driver beside the receiver as with the driver beside the sender.
+     * stay on the receiver's processor. Linux would move unpinned threads between the two processors, and that changes the speed of a
+     * raw stream.
      */
     <T> T startThreads(final Callable<T> task) throws InterruptedException, ExecutionException {
         // A new thread inherits the processors of the thread that starts it.

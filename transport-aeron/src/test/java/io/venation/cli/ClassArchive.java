@@ -99,8 +99,8 @@ final class ClassArchive {
         options.add("-XX:AOTCache=" + cache);
         options.addAll(TriedNode.COMPILE_ON_DEMAND);
         options.add("-XX:ArchiveRelocationMode=0"); // maps the cache without rewriting its addresses
-        options.add(
-                "-Daeron.counters.buffer.length=1m"); // 8,192 counters; each driver would touch 40 MiB for the default
+        // A driver then has 8,192 counters. With the default number, each driver would touch 40 MiB at its start.
+        options.add("-Daeron.counters.buffer.length=1m");
         if (System.getProperty("os.name").equals("Linux")) {
             options.add("-XX:+UseTransparentHugePages");
         }
