@@ -11,6 +11,11 @@
   <artifactId>dataplane</artifactId>
   <description>Frame and receipt layouts, sealing and verifying, rings</description>
 
+  <properties>
+    <!-- With the default inlining, the optimizing compiler takes about a quarter of the processor time of these tests. -->
+    <test.module.options>-XX:FreqInlineSize=70 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6</test.module.options>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.venation</groupId>

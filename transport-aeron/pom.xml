@@ -109,6 +109,12 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>${test.waiting.processes}</forkCount>
+        </configuration>
+      </plugin>
       <!-- target/lib: the command runs from there, in a checkout and in the archive -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

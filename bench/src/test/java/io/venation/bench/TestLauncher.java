@@ -50,9 +50,7 @@ final class TestLauncher {
         // The jars have fixed times, so only the checksum of the build tells whether a cache belongs to them.
         final Path cache =
                 CACHES.resolve(Files.readString(LIB.resolve("build")).strip() + "-" + Runtime.version() + ".aot");
-        if (Files.notExists(cache) && !create(cache)) {
-            return java(otherJars, MAIN);
-        }
+        create(cache);
         return java(
                 otherJars,
                 "-XX:AOTCache=" + cache,
@@ -77,12 +75,13 @@ final class TestLauncher {
         return command;
     }
 
-    /** Creates the cache that all JVMs with tests share. Returns false at once if another JVM is creating it. */
-    private static synchronized boolean create(final Path cache) throws IOException, InterruptedException {
+    /** Creates the cache that all JVMs with tests share, unless it exists. Waits if another JVM is creating it. */
+    private static synchronized void create(final Path cache) throws IOException, InterruptedException {
         try (FileChannel lock = FileChannel.open(
                 CACHES.resolveSibling("class-archive.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            if (lock.tryLock() == null || Files.exists(cache)) {
-                return Files.exists(cache);
+            lock.lock();
+            if (Files.exists(cache)) {
+                return;
             }
             IoUtil.delete(CACHES.toFile(), true);
             final Path content = Files.createDirectories(CACHES.resolve("content"));
@@ -100,7 +99,6 @@ final class TestLauncher {
             final String output = new String(training.getInputStream().readAllBytes());
             assertEquals(0, training.waitFor(), output);
             Files.move(created, cache);
-            return true;
         }
     }
 
