@@ -48,9 +48,9 @@
     <jmh.version>1.37</jmh.version>
     <ratis.version>3.3.0</ratis.version>
     <jcstress.version>0.16</jcstress.version>
-    <!-- JVMs that run tests at the same time; see profile jdk25 -->
+    <!-- JVMs that run tests at the same time, in other modules and in transport-aeron; see profile jdk25 -->
     <test.processes>1</test.processes>
-    <test.waiting.processes>1</test.waiting.processes>
+    <test.transport.processes>1</test.transport.processes>
     <!-- Ten times the default thresholds: the optimizing compiler then takes only the hottest methods. With the default, it
          took 30 % of the processor time of the tests that were profiled. The modules native and hashing replace these
          options with -Xcheck:jni. Our C code calls no JNI function, so in other modules that flag would only slow the JDK down.
@@ -568,10 +568,10 @@
       </activation>
       <properties>
         <toolchain.java>${java.home}/bin/java</toolchain.java>
-        <!-- For more than one JVM, Surefire loads the test classes into Maven's own JVM, so an older one cannot do this. -->
+        <!-- One JVM for each of two cores. With several, Surefire loads the test classes into Maven's own JVM, which needs JDK 25. -->
         <test.processes>2</test.processes>
         <!-- The tests of transport-aeron often wait for processes and timers, so two JVMs would leave the cores idle. -->
-        <test.waiting.processes>4</test.waiting.processes>
+        <test.transport.processes>4</test.transport.processes>
       </properties>
       <build>
         <plugins>

@@ -12,7 +12,7 @@
   <description>Frame and receipt layouts, sealing and verifying, rings</description>
 
   <properties>
-    <!-- With the default inlining, the optimizing compiler takes about a quarter of the processor time of these tests. -->
+    <!-- Less inlining shortens the compilation. With the default, the optimizing compiler takes about a quarter of the processor time. -->
     <test.module.options>-XX:FreqInlineSize=70 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6</test.module.options>
   </properties>
 

@@ -112,7 +112,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <forkCount>${test.waiting.processes}</forkCount>
+          <forkCount>${test.transport.processes}</forkCount>
         </configuration>
       </plugin>
       <!-- target/lib: the command runs from there, in a checkout and in the archive -->

@@ -50,7 +50,7 @@ final class TestLauncher {
         // The jars have fixed times, so only the checksum of the build tells whether a cache belongs to them.
         final Path cache =
                 CACHES.resolve(Files.readString(LIB.resolve("build")).strip() + "-" + Runtime.version() + ".aot");
-        create(cache);
+        createIfMissing(cache);
         return java(
                 otherJars,
                 "-XX:AOTCache=" + cache,
@@ -75,8 +75,8 @@ final class TestLauncher {
         return command;
     }
 
-    /** Creates the cache that all JVMs with tests share, unless it exists. Waits if another JVM is creating it. */
-    private static synchronized void create(final Path cache) throws IOException, InterruptedException {
+    /** Creates the cache that all JVMs with tests share. Waits if another JVM is creating it. */
+    private static synchronized void createIfMissing(final Path cache) throws IOException, InterruptedException {
         try (FileChannel lock = FileChannel.open(
                 CACHES.resolveSibling("class-archive.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock();
