@@ -48,7 +48,7 @@
     <jmh.version>1.37</jmh.version>
     <ratis.version>3.3.0</ratis.version>
     <jcstress.version>0.16</jcstress.version>
-    <!-- JVMs that run tests at the same time, in other modules and in transport-aeron; see profile jdk25 -->
+    <!-- Number of JVMs that run tests at the same time. The second number is for transport-aeron. Profile jdk25 raises both. -->
     <test.processes>1</test.processes>
     <test.transport.processes>1</test.transport.processes>
     <!-- Ten times the default thresholds: the optimizing compiler then takes only the hottest methods. With the default, it

@@ -12,7 +12,7 @@
   <description>Frame and receipt layouts, sealing and verifying, rings</description>
 
   <properties>
-    <!-- Less inlining shortens the compilation. With the default, the optimizing compiler takes about a quarter of the processor time. -->
+    <!-- These tests are short, so less inlining saves more time in the compiler than it costs in the tests. -->
     <test.module.options>-XX:FreqInlineSize=70 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6</test.module.options>
   </properties>
 
@@ -77,4 +77,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The long simulations run for hours, so they use the default inlining. -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <test.module.options/>
+      </properties>
+    </profile>
+  </profiles>
 </project>
