@@ -32,8 +32,8 @@ import picocli.CommandLine.Spec;
         description = "Measure throughput, latency, scaling and the stages of a frame, in turns with other libraries.",
         footer = {
             "",
-            "Each figure has the median of all JVMs, its 95 %% interval, and its ratio to a figure of the same rounds. The"
-                    + " last line tells whether the machine was too noisy.",
+            "Each figure has the median of all JVMs, its 95 %% interval, and its ratio to a figure of the same rounds."
+                    + " A ratio of throughput divides peaks: the 95th percentiles of the rounds of each JVM. The last line tells whether the machine was too noisy.",
             "",
             "Example:",
             "  venation bench all --quick --out before"
@@ -45,7 +45,7 @@ public final class BenchAllCommand implements VenationCommand {
     /** A heap that grows touches new pages, which is slow in a virtual machine. That would slow down the libraries that allocate. */
     private static final List<String> SURVEY_OPTIONS = List.of("-Xmn32m");
 
-    private static final int QUICK_JVMS = 11;
+    private static final int QUICK_JVMS = 12;
     private static final int QUICK_MILLIS = 20;
     private static final int JVMS = 15;
     private static final int MILLIS = 40;
@@ -73,14 +73,15 @@ public final class BenchAllCommand implements VenationCommand {
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "45",
-            description = "Rounds in each JVM; scaling has a quarter as many (default ${DEFAULT-VALUE}).")
+            description =
+                    "Rounds in each JVM; throughput has four times as many, scaling a quarter (default ${DEFAULT-VALUE}).")
     private int rounds;
 
     @Option(
             names = "--millis",
             paramLabel = "N",
             description =
-                    "Duration of each turn of throughput; twice that for latency, four times for scaling, a quarter for the stages (default "
+                    "Unit of a turn's duration: a quarter for throughput and stages, twice for latency, four times for scaling (default "
                             + MILLIS + " ms, with --quick " + QUICK_MILLIS + ").")
     private Integer millis;
 
@@ -167,13 +168,16 @@ public final class BenchAllCommand implements VenationCommand {
     }
 
     private void print(final Results results) {
-        final String format = "%-32s %-26s %s";
         for (final Topic topic : results.topics()) {
             line("");
-            line(format.formatted(topic.title.split(" against")[0], topic.unit, "ratio"));
-            results.of(topic)
-                    .forEach(series -> line(format.formatted(series.name(), series.value(), series.ratioText())));
+            row(topic, topic.title.split(" against")[0], topic.headers());
+            results.of(topic).forEach(series -> row(topic, series.name(), series.cells()));
         }
+    }
+
+    private void row(final Topic topic, final String name, final List<String> cells) {
+        final String format = topic.comparesPeaks() ? "%-26s %-26s %s" : "%-26s %s";
+        line("%-32s ".formatted(name) + format.formatted(cells.toArray()));
     }
 
     private void write(final Results results, final Map<String, String> outputs) throws IOException {

@@ -27,8 +27,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "The command compares the ratio of each figure, or its value if it is only a baseline. A difference exceeds the"
-                    + " noise if the two intervals do not overlap. The column \"value\" has the change of the measured value."
-                    + " Use it to compare profiles, because a profile also changes the baseline.",
+                    + " noise if the two intervals do not overlap. The column \"value\" has the change of the median,"
+                    + " or of the peak for throughput. Use it to compare profiles, because a profile also changes the baseline.",
             "",
             "Example:",
             "  venation bench compare before after"
@@ -98,7 +98,7 @@ public final class BenchCompareCommand implements VenationCommand {
             console.error("the noise of some figures is unknown, because fewer than " + Spread.COUNT_MINIMUM
                     + " JVMs of a run have usable rounds. Measure again with a larger --jvms");
         }
-        if (before.topics().stream().anyMatch(topic -> isOtherDistance(before, after, topic))) {
+        if (before.series().stream().anyMatch(each -> isOtherDistance(before, after, each))) {
             console.error("the noise of some figures is unknown, because the distance between the cores differs");
         }
         if (json) {
@@ -131,17 +131,22 @@ public final class BenchCompareCommand implements VenationCommand {
                         a,
                         a.baseline() == null ? a.value() : a.ratio(),
                         b.baseline() == null ? b.value() : b.ratio(),
-                        b.value().median() / a.value().median() - 1,
+                        level(b) / level(a) - 1,
                         Math.min(a.jvmCount(), b.jvmCount()) >= Spread.COUNT_MINIMUM
-                                && !isOtherDistance(before, after, a.topic())));
+                                && !isOtherDistance(before, after, a)));
             }
         }
         return differences;
     }
 
-    private static boolean isOtherDistance(final Results before, final Results after, final Topic topic) {
-        final Series a = Results.find(before.series(), Topic.DISTANCE, topic.distanceName());
-        final Series b = Results.find(after.series(), Topic.DISTANCE, topic.distanceName());
+    private static double level(final Series figure) {
+        return (figure.topic().comparesPeaks() ? figure.peak() : figure.value()).median();
+    }
+
+    private static boolean isOtherDistance(final Results before, final Results after, final Series figure) {
+        final String name = figure.topic().distanceName(figure.name());
+        final Series a = Results.find(before.series(), Topic.DISTANCE, name);
+        final Series b = Results.find(after.series(), Topic.DISTANCE, name);
         if (a == null || b == null) {
             return false;
         }

@@ -41,8 +41,8 @@ final class Report {
         results.machine().forEach((name, value) -> report.add("<tr><th>%s<td>%s\n", name, value));
         report.add("</table>\n<p class=\"%s\">%s</p>\n", results.doubts().isEmpty() ? "" : "noisy", results.verdict());
         report.add(
-                "<p>Each figure is the median of up to %s JVMs, with its 95 %% interval. A ratio divides the values of the same"
-                        + " round. Venation is blue, the transport or memory below it is grey, and other libraries are"
+                "<p>Each figure is the median of up to %s JVMs, with its 95 %% interval. A figure and its baseline take turns in"
+                        + " the same rounds. Venation is blue, the transport or memory below it is grey, and other libraries are"
                         + " yellow.</p>\n",
                 Integer.toString(results.series().getFirst().rounds().length));
         for (final Topic topic : results.topics()) {
@@ -61,7 +61,9 @@ final class Report {
         return switch (topic) {
             case THROUGHPUT ->
                 "One thread fills frames by a copy, and another one reads or verifies them. The red line is the rate at which"
-                        + " one core copies memory that is in no cache. A ring is faster than that if it stays in the caches.";
+                        + " one core copies memory that is in no cache. A ring is faster than that if it stays in the caches."
+                        + " The peak is the 95th percentile of the rounds of a JVM. The ratios divide peaks, because other virtual machines"
+                        + " change them less than medians.";
             case LATENCY ->
                 "Each round trip starts when the previous one ends, so a pause delays only one of them. With two cores, p90 and p99"
                         + " can include waits for the media driver. The command venation bench latency sends at a fixed rate instead."
@@ -85,16 +87,16 @@ final class Report {
                         .max()
                         .orElseThrow();
         final Series memory = Results.find(all, topic, Survey.MEMORY);
-        add("<div class=\"scroll\"><table>\n<tr><th><th><th>%s<th>ratio\n", topic.unit);
+        html.append("<div class=\"scroll\"><table>\n<tr><th><th>");
+        topic.headers().forEach(header -> add("<th>%s", header));
         for (final Series series : all) {
-            final Spread value = series.value();
-            add("<tr><td>%s<td class=\"chart\">", series.name());
+            add("\n<tr><td>%s<td class=\"chart\">", series.name());
             if (topic != Topic.LATENCY && topic != Topic.DISTANCE) { // the latency has its own chart
                 bar(series, scale, memory);
             }
-            add("<td>%s<td>%s\n", value.toString(), series.ratioText());
+            series.cells().forEach(cell -> add("<td>%s", cell));
         }
-        html.append("</table></div>\n");
+        html.append("\n</table></div>\n");
     }
 
     private void bar(final Series series, final double scale, final Series memory) {

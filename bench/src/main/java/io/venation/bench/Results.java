@@ -45,7 +45,7 @@ record Results(
             final double[][] rounds = rounds(all, first);
             final Series distance = first.topic() == Topic.DISTANCE
                     ? first
-                    : find(all.getFirst().series, Topic.DISTANCE, first.topic().distanceName());
+                    : find(all.getFirst().series, Topic.DISTANCE, first.topic().distanceName(first.name()));
             if (distance != null) {
                 omitNearRounds(rounds, rounds(all, distance));
             }
@@ -76,9 +76,9 @@ record Results(
      * The 95th percentile counts as the long distance. If at least 95 % of the rounds have the short one, all rounds count.
      */
     private static void omitNearRounds(final double[][] rounds, final double[][] distances) {
-        final double[] sorted =
-                Stream.of(distances).flatMapToDouble(Arrays::stream).sorted().toArray();
-        final double limit = NEAR_FACTOR * sorted[(sorted.length - 1) * 95 / 100];
+        final double limit = NEAR_FACTOR
+                * Spread.percentile95(
+                        Stream.of(distances).flatMapToDouble(Arrays::stream).toArray());
         for (int jvm = 0; jvm < rounds.length; jvm++) {
             for (int round = 0; round < rounds[jvm].length; round++) {
                 if (distances[jvm][round] < limit) {
@@ -157,6 +157,9 @@ record Results(
             fields.put("name", each.name());
             fields.put("unit", each.topic().unit);
             fields.put("value", json(each.value()));
+            if (each.topic().comparesPeaks()) {
+                fields.put("peak", json(each.peak()));
+            }
             if (each.baseline() != null) {
                 fields.put("baseline", each.baseline().name());
                 fields.put("ratio", json(each.ratio()));
@@ -234,8 +237,15 @@ record Results(
         if (series.isEmpty() || series.stream().anyMatch(each -> each.rounds().length == 0)) {
             throw new DataFormatException("figures or rounds are missing");
         }
-        results.json(); // fails if a figure has more rounds than its baseline
+        if (series.stream()
+                .anyMatch(each -> each.baseline() != null && !Arrays.equals(shape(each), shape(each.baseline())))) {
+            throw new DataFormatException("a figure and its baseline have different rounds");
+        }
         return results;
+    }
+
+    private static int[] shape(final Series figure) {
+        return Stream.of(figure.rounds()).mapToInt(ofJvm -> ofJvm.length).toArray();
     }
 
     private static double[] numbers(final Object list) {

@@ -1,11 +1,14 @@
 package io.venation.bench;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
 
 /**
- * Contains one figure of {@code venation bench all}. Each JVM counts once, with the median of its rounds. The rounds of one JVM
- * are not independent, because its compiler can make the same code twice as fast as that of the next JVM.
+ * Contains one figure of {@code venation bench all}. Each JVM counts once. The rounds of one JVM are not independent,
+ * because its compiler can make the same code twice as fast as that of the next JVM.
  *
  * @param topic    to which it belongs.
  * @param name     unique in the topic.
@@ -29,35 +32,56 @@ record Series(Topic topic, String name, double[][] rounds, Series baseline) {
             this.unit = unit;
         }
 
-        /** Returns the name of the figure of {@link #DISTANCE} that belongs to the rounds of this topic. */
-        String distanceName() {
-            return "during " + name().toLowerCase(Locale.ROOT);
+        /**
+         * Returns whether the ratios divide {@link Series#peak() peaks}. Different parts of the machine limit a transport and its
+         * baseline. Other virtual machines slow these parts by different amounts, so a ratio of medians changes with their load.
+         */
+        boolean comparesPeaks() {
+            return this == THROUGHPUT;
+        }
+
+        /** Returns the titles of the {@link Series#cells() cells}. */
+        List<String> headers() {
+            return comparesPeaks() ? List.of(unit, "peak", "ratio of the peaks") : List.of(unit, "ratio");
+        }
+
+        /** Returns the name of the figure of {@link #DISTANCE} that has the same rounds as a figure of this topic. */
+        String distanceName(final String figure) {
+            final String transport = this == LATENCY ? figure.split(" ")[0] + " " : "";
+            return "during " + transport + name().toLowerCase(Locale.ROOT);
         }
     }
 
+    /** Returns the median of the medians of the JVMs. */
     Spread value() {
-        return ofMedians(rounds);
+        return ofJvms(jvm -> Spread.of(rounds[jvm]).median());
     }
 
-    /** Divides each round by the same round of the baseline. Returns null if there is no baseline. */
+    /** Returns the median of the peaks of the JVMs. A peak is the 95th percentile of the rounds, so other work has hardly disturbed it. */
+    Spread peak() {
+        return ofJvms(jvm -> Spread.percentile95(rounds[jvm]));
+    }
+
+    /** Divides the peaks of each JVM, or the values of each round. Returns null if there is no baseline. */
     Spread ratio() {
         if (baseline == null) {
             return null;
         }
-        final double[][] ratios = new double[rounds.length][];
-        for (int jvm = 0; jvm < rounds.length; jvm++) {
-            ratios[jvm] = rounds[jvm].clone();
-            for (int round = 0; round < ratios[jvm].length; round++) {
-                ratios[jvm][round] /= baseline.rounds[jvm][round];
-            }
-        }
-        return ofMedians(ratios);
+        return ofJvms(topic.comparesPeaks() ? this::ratioOfPeaks : this::ratioOfRounds);
     }
 
-    private static Spread ofMedians(final double[][] values) {
-        return Spread.of(Arrays.stream(values)
-                .mapToDouble(ofJvm -> Spread.of(ofJvm).median())
-                .toArray());
+    private double ratioOfPeaks(final int jvm) {
+        return Spread.percentile95(rounds[jvm]) / Spread.percentile95(baseline.rounds[jvm]);
+    }
+
+    private double ratioOfRounds(final int jvm) {
+        final double[] ratios = new double[rounds[jvm].length];
+        Arrays.setAll(ratios, round -> rounds[jvm][round] / baseline.rounds[jvm][round]);
+        return Spread.of(ratios).median();
+    }
+
+    private Spread ofJvms(final IntToDoubleFunction figure) {
+        return Spread.of(IntStream.range(0, rounds.length).mapToDouble(figure).toArray());
     }
 
     /** Returns the number of JVMs with a round that counts. */
@@ -67,7 +91,11 @@ record Series(Topic topic, String name, double[][] rounds, Series baseline) {
                 .count();
     }
 
-    String ratioText() {
-        return baseline == null ? "baseline" : ratio() + " × " + baseline.name;
+    /** Returns the texts of this figure in a table. */
+    List<String> cells() {
+        final String ratio = baseline == null ? "baseline" : ratio() + " × " + baseline.name;
+        return topic.comparesPeaks()
+                ? List.of(value().toString(), peak().toString(), ratio)
+                : List.of(value().toString(), ratio);
     }
 }

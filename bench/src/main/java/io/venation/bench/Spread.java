@@ -20,16 +20,26 @@ record Spread(double median, double low, double high) {
 
     /** Ignores the values that are NaN. */
     static Spread of(final double... values) {
-        final double[] sorted = Arrays.stream(values)
-                .filter(value -> !Double.isNaN(value))
-                .sorted()
-                .toArray();
+        final double[] sorted = sorted(values);
         final int count = sorted.length;
         if (count == 0) {
             return new Spread(Double.NaN, Double.NaN, Double.NaN);
         }
         final int rank = Math.max(1, (int) ((count + 1 - NORMAL_95 * Math.sqrt(count)) / 2));
         return new Spread((sorted[(count - 1) / 2] + sorted[count / 2]) / 2, sorted[rank - 1], sorted[count - rank]);
+    }
+
+    /** Ignores the values that are NaN. Returns NaN if there is no other. */
+    static double percentile95(final double[] values) {
+        final double[] sorted = sorted(values);
+        return sorted.length == 0 ? Double.NaN : sorted[(sorted.length - 1) * 95 / 100];
+    }
+
+    private static double[] sorted(final double[] values) {
+        return Arrays.stream(values)
+                .filter(value -> !Double.isNaN(value))
+                .sorted()
+                .toArray();
     }
 
     /** Returns the distance from the median to the farther end of the interval, as a part of the median. */

@@ -33,10 +33,12 @@ final class Survey {
     private static final int FIRST_ROUND = -2;
     /** The threads of the scaling are not pinned, and Linux needs milliseconds to separate them. So their turns are longer and fewer. */
     private static final int SCALING_FACTOR = 4;
+    /** The turns of throughput are shorter and more numerous, so that some of them are not disturbed. */
+    private static final int THROUGHPUT_FACTOR = 4;
 
     private final int rounds;
     private final long durationNs;
-    /** Duration of a warm-up, except for the stages. */
+    /** Duration of the warm-up of latency and scaling. That of throughput is half as long. */
     private final long warmUpNs;
 
     private final List<Series> series = new ArrayList<>();
@@ -58,7 +60,8 @@ final class Survey {
     Results run() throws IOException, InterruptedException, ExecutionException {
         final Machine.Load load = new Machine.Load();
         throughput();
-        latency();
+        latency("ipc", () -> AeronWays.IPC + "?" + TERM);
+        latency("udp", () -> AeronWays.loopback() + "|" + TERM);
         scaling();
         stages();
         return new Results(Machine.facts(), load.foreign(), series, roundTrips);
@@ -73,10 +76,13 @@ final class Survey {
      * round.
      */
     private <T extends AutoCloseable> void takeTurns(
-            final Topic topic, final Function<LatticePlane, Map<String, Supplier<T>>> transports, final Turn<T> turn)
+            final String distanceName,
+            final int roundCount,
+            final Function<LatticePlane, Map<String, Supplier<T>>> transports,
+            final Turn<T> turn)
             throws IOException, InterruptedException, ExecutionException {
         final Map<String, T> open = new LinkedHashMap<>();
-        final double[] distancesNs = new double[rounds];
+        final double[] distancesNs = new double[roundCount];
         LatticePlane plane = null;
         try (ThreadPair threads = new ThreadPair()) {
             threads.pin();
@@ -84,7 +90,7 @@ final class Survey {
                     ? threads.startThreads(LatticePlane::launch)
                     : LatticePlane.launch();
             transports.apply(plane).forEach((name, transport) -> open.put(name, transport.get()));
-            for (int round = FIRST_ROUND; round < rounds; round++) {
+            for (int round = FIRST_ROUND; round < roundCount; round++) {
                 double distanceNs = threads.distanceNs();
                 for (final Map.Entry<String, T> transport : open.entrySet()) {
                     Interruption.require();
@@ -97,7 +103,7 @@ final class Survey {
             CloseHelper.closeAll(() -> CloseHelper.closeAll(open.values()), plane);
         }
         if (!Double.isNaN(distancesNs[0])) {
-            add(Topic.DISTANCE, topic.distanceName(), distancesNs, null);
+            add(Topic.DISTANCE, distanceName, distancesNs, null);
         }
     }
 
@@ -109,10 +115,15 @@ final class Survey {
     private void throughput() throws IOException, InterruptedException, ExecutionException {
         final Map<String, String> baselines = new HashMap<>();
         final Map<String, double[]> gbPerS = new LinkedHashMap<>();
-        takeTurns(Topic.THROUGHPUT, plane -> ways(plane, baselines), (threads, name, way, round) -> {
-            gbPerS.computeIfAbsent(name, _ -> new double[rounds])[Math.max(0, round)] =
-                    Throughput.burst(threads, way, round == FIRST_ROUND ? warmUpNs : durationNs);
-        });
+        final int count = THROUGHPUT_FACTOR * rounds;
+        takeTurns(
+                Topic.THROUGHPUT.distanceName(MEMORY),
+                count,
+                plane -> ways(plane, baselines),
+                (threads, name, way, round) -> {
+                    gbPerS.computeIfAbsent(name, _ -> new double[count])[Math.max(0, round)] = Throughput.burst(
+                            threads, way, round == FIRST_ROUND ? warmUpNs / 2 : durationNs / THROUGHPUT_FACTOR);
+                });
         gbPerS.forEach((name, values) -> add(Topic.THROUGHPUT, name, values, baselines.get(name)));
     }
 
@@ -145,39 +156,37 @@ final class Survey {
         }
     }
 
-    private void latency() throws IOException, InterruptedException, ExecutionException {
+    /** Each transport has its own media driver. A driver that polls UDP sockets would delay the round trips through shared memory. */
+    private void latency(final String transport, final Supplier<String> channels)
+            throws IOException, InterruptedException, ExecutionException {
         final Map<String, double[]> micros = new LinkedHashMap<>();
-        takeTurns(Topic.LATENCY, Survey::ends, (threads, name, ends, round) -> {
-            final Histogram histogram =
-                    PingPong.backToBack(threads, ends, round == FIRST_ROUND ? warmUpNs : 2 * durationNs);
-            if (round >= 0) {
-                roundTrips.computeIfAbsent(name, _ -> new Histogram(3)).add(histogram);
-                for (final String percentile : PERCENTILES) {
-                    micros.computeIfAbsent(name + " p" + percentile, _ -> new double[rounds])[round] =
-                            histogram.getValueAtPercentile(Double.parseDouble(percentile)) / 1e3;
-                }
-            }
-        });
+        takeTurns(
+                Topic.LATENCY.distanceName(transport),
+                rounds,
+                plane -> ends(plane, transport, channels),
+                (threads, name, ends, round) -> {
+                    final Histogram histogram =
+                            PingPong.backToBack(threads, ends, round == FIRST_ROUND ? warmUpNs : 2 * durationNs);
+                    if (round >= 0) {
+                        roundTrips.computeIfAbsent(name, _ -> new Histogram(3)).add(histogram);
+                        for (final String percentile : PERCENTILES) {
+                            micros.computeIfAbsent(name + " p" + percentile, _ -> new double[rounds])[round] =
+                                    histogram.getValueAtPercentile(Double.parseDouble(percentile)) / 1e3;
+                        }
+                    }
+                });
         micros.forEach((name, values) ->
                 add(Topic.LATENCY, name, values, name.contains(" sealed ") ? name.replace(" sealed ", " raw ") : null));
     }
 
-    private static Map<String, Supplier<PingPong.Ends>> ends(final LatticePlane plane) {
+    private static Map<String, Supplier<PingPong.Ends>> ends(
+            final LatticePlane plane, final String transport, final Supplier<String> channels) {
         final Map<String, Supplier<PingPong.Ends>> all = new LinkedHashMap<>();
-        addEnds(all, plane, "ipc ", () -> AeronWays.IPC + "?" + TERM);
-        addEnds(all, plane, "udp ", () -> AeronWays.loopback() + "|" + TERM);
-        return all;
-    }
-
-    private static void addEnds(
-            final Map<String, Supplier<PingPong.Ends>> all,
-            final LatticePlane plane,
-            final String prefix,
-            final Supplier<String> channels) {
         final PingPong pingPong = new PingPong(channels.get(), channels.get());
         for (final PingPong.Variant variant : PingPong.Variant.values()) {
-            all.put(prefix + variant.name().toLowerCase(Locale.ROOT), () -> pingPong.open(plane, variant));
+            all.put(transport + " " + variant.name().toLowerCase(Locale.ROOT), () -> pingPong.open(plane, variant));
         }
+        return all;
     }
 
     private void scaling() throws InterruptedException, ExecutionException {

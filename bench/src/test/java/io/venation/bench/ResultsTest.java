@@ -1,5 +1,6 @@
 package io.venation.bench;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -77,6 +78,33 @@ final class ResultsTest {
         assertFalse(ofRatios(run(2, 0.5, 0.1, 0), run(21, 0.1, 0.1, 0)).exceedsNoise());
     }
 
+    /** Returns a throughput of which other work slows down a part of the rounds. It does not slow down the baseline. */
+    private Series disturbed(final double disturbedPart) {
+        final int jvmCount = 12;
+        final double[][] raw = new double[jvmCount][];
+        final double[][] sealed = new double[jvmCount][];
+        for (int jvm = 0; jvm < jvmCount; jvm++) {
+            final double ofJvm = random.nextDouble(0.97, 1.03);
+            raw[jvm] = random.doubles(60, 3.8, 4).toArray();
+            sealed[jvm] = random.doubles(60, 0.95, 1)
+                    .map(speed -> speed * ofJvm * (random.nextDouble() < disturbedPart ? 0.7 : 1))
+                    .toArray();
+        }
+        return new Series(Topic.THROUGHPUT, "sealed", sealed, new Series(Topic.THROUGHPUT, "raw", raw, null));
+    }
+
+    @Test
+    void shouldKeepTheRatioOfThroughputIfMostRoundsAreDisturbed() {
+        final Series quiet = disturbed(0.2);
+        final Series busy = disturbed(0.8);
+        assertEquals(0.7, busy.value().median() / quiet.value().median(), 0.04);
+        assertEquals(0.25, quiet.ratio().median(), 0.01);
+        assertEquals(0.25, busy.ratio().median(), 0.01);
+        assertEquals(
+                busy.peak().toString(),
+                busy.cells().get(Topic.THROUGHPUT.headers().indexOf("peak")));
+    }
+
     /** Returns a JVM in whose first rounds the cores are near, so that raw frames are five times as fast. */
     private static Results withNearRounds(final int nearCount) {
         final List<Series> series = new ArrayList<>();
@@ -84,7 +112,7 @@ final class ResultsTest {
             series.add(new Series(topic, "raw", rounds(nearCount, 20, 4), null));
             series.add(new Series(topic, "sealed", rounds(nearCount, 1, 1), series.getLast()));
         }
-        series.add(new Series(Topic.DISTANCE, Topic.THROUGHPUT.distanceName(), rounds(nearCount, 120, 480), null));
+        series.add(new Series(Topic.DISTANCE, Topic.THROUGHPUT.distanceName("raw"), rounds(nearCount, 120, 480), null));
         return new Results(Map.of(), 0, series, Map.of());
     }
 
@@ -112,6 +140,19 @@ final class ResultsTest {
         assertEquals(6, mixed.of(Topic.THROUGHPUT).getLast().jvmCount());
         assertTrue(mixed.verdict().contains("in 60 % of the rounds of throughput"), mixed.verdict());
         assertTrue(join(10, 10, 0, 0, 0, 0, 0).doubts().contains("Fewer than 6 JVMs have usable rounds."));
+    }
+
+    @Test
+    void shouldUseTheDistanceOfEachTransportForItsRoundTrips() {
+        final List<Series> series = List.of(
+                new Series(Topic.LATENCY, "ipc raw p50", rounds(8, 5, 10), null),
+                new Series(Topic.LATENCY, "udp raw p50", rounds(0, 70, 80), null),
+                new Series(Topic.DISTANCE, Topic.LATENCY.distanceName("ipc"), rounds(8, 120, 480), null),
+                new Series(Topic.DISTANCE, Topic.LATENCY.distanceName("udp"), rounds(0, 120, 480), null));
+        final List<Series> joined = Results.join(List.of(new Results(Map.of(), 0, series, Map.of())))
+                .of(Topic.LATENCY);
+        assertEquals(10, joined.getFirst().value().median());
+        assertArrayEquals(rounds(0, 70, 80), joined.getLast().rounds());
     }
 
     /** A real run had the short distance in 80 % of its rounds, and the next run in 56 %. */
@@ -162,7 +203,12 @@ final class ResultsTest {
         final String json = Json.of(run(7, 0.5, 0.1, 0.25).json());
         final Path file = Files.writeString(folder.resolve(Results.FILE), json);
         assertEquals(json, Json.of(Results.read(folder).json()));
-        for (final String wrong : List.of("", "[]", "{}", json.replaceAll("\"rounds\":\\[.*?]]", "\"rounds\":[]"))) {
+        for (final String wrong : List.of(
+                "",
+                "[]",
+                "{}",
+                json.replaceAll("\"rounds\":\\[.*?]]", "\"rounds\":[]"),
+                json.replaceFirst("\"rounds\":\\[.*?]]", "\"rounds\":[[1]]"))) {
             Files.writeString(file, wrong);
             assertThrows(CommandFailure.class, () -> Results.read(file), wrong);
         }
