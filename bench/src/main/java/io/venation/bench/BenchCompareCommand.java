@@ -27,14 +27,16 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "The command compares the ratio of each figure, or its value if it is only a baseline. A difference exceeds the"
-                    + " noise if the two intervals do not overlap. The column \"value\" has the change of the median,"
-                    + " or of the peak for throughput. Use it to compare profiles, because a profile also changes the baseline.",
+                    + " noise if the two intervals do not overlap. The column \"value\" has the change of the measured value."
+                    + " Use it to compare profiles, because a profile also changes the baseline.",
+            "",
+            "Each throughput has a second line for its peaks. Peaks depend less on other virtual machines, but they hide pauses.",
             "",
             "Example:",
             "  venation bench compare before after"
         })
 public final class BenchCompareCommand implements VenationCommand {
-    private static final String FORMAT = "%-52s %-26s %-26s %8s %8s  %s";
+    private static final String FORMAT = "%-54s %-26s %-26s %8s %8s  %s";
 
     @Spec
     private CommandSpec spec;
@@ -57,20 +59,13 @@ public final class BenchCompareCommand implements VenationCommand {
      * @param valueChange relative change of the measured value, without its baseline; 0.1 means 10 % more.
      * @param isReliable  whether both runs have enough JVMs for an interval, and the same distance between the cores.
      */
-    record Difference(Series series, Spread before, Spread after, double valueChange, boolean isReliable) {
-        String name() {
-            return series.name()
-                    + (series.baseline() == null
-                            ? ", " + series.topic().unit
-                            : " / " + series.baseline().name());
-        }
-
+    record Difference(String name, Spread before, Spread after, double valueChange, boolean isReliable) {
         double change() {
             return after.median() / before.median() - 1;
         }
 
         boolean exceedsNoise() {
-            return isReliable && !before.overlaps(after);
+            return isReliable && Double.isFinite(change()) && !before.overlaps(after);
         }
     }
 
@@ -127,20 +122,30 @@ public final class BenchCompareCommand implements VenationCommand {
         for (final Series a : before.series()) {
             final Series b = Results.find(after.series(), a.topic(), a.name());
             if (b != null && a.topic() != Topic.DISTANCE && (a.baseline() == null) == (b.baseline() == null)) {
+                final boolean isReliable = Math.min(a.jvmCount(), b.jvmCount()) >= Spread.COUNT_MINIMUM
+                        && !isOtherDistance(before, after, a);
+                final boolean isBaseline = a.baseline() == null;
+                final String name = a.name()
+                        + (isBaseline
+                                ? ", " + a.topic().unit
+                                : " / " + a.baseline().name());
                 differences.add(new Difference(
-                        a,
-                        a.baseline() == null ? a.value() : a.ratio(),
-                        b.baseline() == null ? b.value() : b.ratio(),
-                        level(b) / level(a) - 1,
-                        Math.min(a.jvmCount(), b.jvmCount()) >= Spread.COUNT_MINIMUM
-                                && !isOtherDistance(before, after, a)));
+                        name,
+                        isBaseline ? a.value() : a.typicalRatio(),
+                        isBaseline ? b.value() : b.typicalRatio(),
+                        b.value().median() / a.value().median() - 1,
+                        isReliable));
+                if (a.topic().comparesPeaks()) {
+                    differences.add(new Difference(
+                            name + ", peaks",
+                            isBaseline ? a.peak() : a.ratio(),
+                            isBaseline ? b.peak() : b.ratio(),
+                            b.peak().median() / a.peak().median() - 1,
+                            isReliable));
+                }
             }
         }
         return differences;
-    }
-
-    private static double level(final Series figure) {
-        return (figure.topic().comparesPeaks() ? figure.peak() : figure.value()).median();
     }
 
     private static boolean isOtherDistance(final Results before, final Results after, final Series figure) {

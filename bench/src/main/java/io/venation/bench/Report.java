@@ -67,7 +67,7 @@ final class Report {
             case LATENCY ->
                 "Each round trip starts when the previous one ends, so a pause delays only one of them. With two cores, p90 and p99"
                         + " can include waits for the media driver. The command venation bench latency sends at a fixed rate instead."
-                        + " A sealed round trip has two seals and two verifications."
+                        + " A sealed round trip has two seals and two verifications. The table has the percentiles of a typical turn."
                         + " The chart shows all rounds, also those that the table omits.";
             case SCALING -> "Each thread seals its own frames, which stay in its cache.";
             case STAGES ->

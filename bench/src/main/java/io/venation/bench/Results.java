@@ -22,7 +22,7 @@ import org.HdrHistogram.Histogram;
 /**
  * Contains one run of {@code venation bench all}.
  *
- * @param machine     facts about it, by name.
+ * @param machine     facts about it and about the rounds, by name.
  * @param foreignLoad part of the processor time that other processes and other virtual machines have taken, 0..1.
  * @param series      all figures. A baseline precedes the figures that use it.
  * @param roundTrips  of all rounds, in nanoseconds.
@@ -74,14 +74,18 @@ record Results(
     /**
      * The host of a virtual machine can move two cores, so that they share a cache for a while. A raw ring is then several times as fast.
      * The 95th percentile counts as the long distance. If at least 95 % of the rounds have the short one, all rounds count.
+     * A JVM with less than 5 % of usable rounds does not count, because it has no meaningful peak.
      */
     private static void omitNearRounds(final double[][] rounds, final double[][] distances) {
         final double limit = NEAR_FACTOR
                 * Spread.percentile95(
                         Stream.of(distances).flatMapToDouble(Arrays::stream).toArray());
         for (int jvm = 0; jvm < rounds.length; jvm++) {
+            final long farCount = Arrays.stream(distances[jvm])
+                    .filter(distance -> distance >= limit)
+                    .count();
             for (int round = 0; round < rounds[jvm].length; round++) {
-                if (distances[jvm][round] < limit) {
+                if (distances[jvm][round] < limit || 100 * farCount < 5L * distances[jvm].length) {
                     rounds[jvm][round] = Double.NaN;
                 }
             }
@@ -138,7 +142,7 @@ record Results(
 
     String verdict() {
         final String verdict = doubts().isEmpty()
-                ? "The machine was quiet: each ratio is certain to 10 %."
+                ? "The machine was quiet enough: the interval of each ratio is within 10 %."
                 : "The machine was too noisy to trust all figures. " + String.join(" ", doubts());
         final long ofThroughput = omittedPercent(Topic.THROUGHPUT);
         final long ofLatency = omittedPercent(Topic.LATENCY);

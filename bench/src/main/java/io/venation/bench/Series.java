@@ -67,7 +67,12 @@ record Series(Topic topic, String name, double[][] rounds, Series baseline) {
         if (baseline == null) {
             return null;
         }
-        return ofJvms(topic.comparesPeaks() ? this::ratioOfPeaks : this::ratioOfRounds);
+        return topic.comparesPeaks() ? ofJvms(this::ratioOfPeaks) : typicalRatio();
+    }
+
+    /** Divides each round by the same round of the baseline, also for throughput. */
+    Spread typicalRatio() {
+        return ofJvms(this::ratioOfRounds);
     }
 
     private double ratioOfPeaks(final int jvm) {

@@ -32,7 +32,7 @@ record Spread(double median, double low, double high) {
     /** Ignores the values that are NaN. Returns NaN if there is no other. */
     static double percentile95(final double[] values) {
         final double[] sorted = sorted(values);
-        return sorted.length == 0 ? Double.NaN : sorted[(sorted.length - 1) * 95 / 100];
+        return sorted.length == 0 ? Double.NaN : sorted[Math.ceilDiv(95 * sorted.length, 100) - 1];
     }
 
     private static double[] sorted(final double[] values) {

@@ -64,7 +64,12 @@ final class Survey {
         latency("udp", () -> AeronWays.loopback() + "|" + TERM);
         scaling();
         stages();
-        return new Results(Machine.facts(), load.foreign(), series, roundTrips);
+        final Map<String, String> facts = new LinkedHashMap<>(Machine.facts());
+        facts.put(
+                "rounds",
+                rounds + " of " + TimeUnit.NANOSECONDS.toMillis(durationNs)
+                        + " ms"); // bench compare names a difference
+        return new Results(facts, load.foreign(), series, roundTrips);
     }
 
     private void add(final Topic topic, final String name, final double[] values, final String baseline) {

@@ -51,7 +51,14 @@ final class ResultsTest {
     }
 
     private static Difference ofRatios(final Results before, final Results after) {
-        return BenchCompareCommand.differences(before, after).get(1);
+        return difference(before, after, "sealed / raw");
+    }
+
+    private static Difference difference(final Results before, final Results after, final String name) {
+        return BenchCompareCommand.differences(before, after).stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test
@@ -103,6 +110,27 @@ final class ResultsTest {
         assertEquals(
                 busy.peak().toString(),
                 busy.cells().get(Topic.THROUGHPUT.headers().indexOf("peak")));
+    }
+
+    @Test
+    void shouldFindASlowdownThatThePeaksHide() {
+        final Series quiet = disturbed(0.2);
+        final Series busy = disturbed(0.8);
+        final Results before = new Results(Map.of(), 0, List.of(quiet.baseline(), quiet), Map.of());
+        final Results after = new Results(Map.of(), 0, List.of(busy.baseline(), busy), Map.of());
+        assertTrue(ofRatios(before, after).exceedsNoise());
+        assertFalse(difference(before, after, "sealed / raw, peaks").exceedsNoise());
+    }
+
+    /** A real JVM had one usable round of 180, and that round was disturbed. */
+    @Test
+    void shouldOmitAJvmWithHardlyAnyUsableRound() {
+        final double[][] distances = new double[2][40];
+        Arrays.setAll(distances[0], round -> round < 1 ? 480 : 120);
+        Arrays.setAll(distances[1], round -> round < 20 ? 480 : 120);
+        final Series figure = new Series(Topic.DISTANCE, "during throughput", distances, null);
+        final Results joined = Results.join(List.of(new Results(Map.of(), 0, List.of(figure), Map.of())));
+        assertEquals(1, joined.series().getFirst().jvmCount());
     }
 
     /** Returns a JVM in whose first rounds the cores are near, so that raw frames are five times as fast. */
