@@ -33,7 +33,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Each figure has the median of all JVMs, its 95 %% interval, and its ratio to a figure of the same rounds."
-                    + " A ratio of throughput divides peaks: the 95th percentiles of the rounds of each JVM. The last line tells whether the machine was too noisy.",
+                    + " For throughput, the ratio compares peaks. A peak is the 95th percentile of the rounds of one JVM."
+                    + " The last line tells whether the machine was too noisy.",
             "",
             "Example:",
             "  venation bench all --quick --out before"
@@ -80,9 +81,8 @@ public final class BenchAllCommand implements VenationCommand {
     @Option(
             names = "--millis",
             paramLabel = "N",
-            description =
-                    "Unit of a turn's duration: a quarter for throughput and stages, twice for latency, four times for scaling (default "
-                            + MILLIS + " ms, with --quick " + QUICK_MILLIS + ").")
+            description = "A turn takes N/4 for throughput and stages, 2N for latency and 4N for scaling (default "
+                    + MILLIS + " ms, with --quick " + QUICK_MILLIS + ").")
     private Integer millis;
 
     @Option(

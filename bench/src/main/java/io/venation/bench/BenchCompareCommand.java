@@ -30,7 +30,8 @@ import picocli.CommandLine.Spec;
                     + " noise if the two intervals do not overlap. The column \"value\" has the change of the measured value."
                     + " Use it to compare profiles, because a profile also changes the baseline.",
             "",
-            "Each throughput has a second line for its peaks. Peaks depend less on other virtual machines, but they hide pauses.",
+            "Each throughput has two lines. \"typical\" uses the median of the rounds. \"peaks\" uses their 95th percentile, as"
+                    + " the ratio of `bench all` does. Peaks depend less on other virtual machines, but they hide pauses.",
             "",
             "Example:",
             "  venation bench compare before after"
@@ -60,12 +61,16 @@ public final class BenchCompareCommand implements VenationCommand {
      * @param isReliable  whether both runs have enough JVMs for an interval, and the same distance between the cores.
      */
     record Difference(String name, Spread before, Spread after, double valueChange, boolean isReliable) {
+        Difference {
+            isReliable &= Double.isFinite(after.median() / before.median());
+        }
+
         double change() {
             return after.median() / before.median() - 1;
         }
 
         boolean exceedsNoise() {
-            return isReliable && Double.isFinite(change()) && !before.overlaps(after);
+            return isReliable && !before.overlaps(after);
         }
     }
 
@@ -130,7 +135,7 @@ public final class BenchCompareCommand implements VenationCommand {
                                 ? ", " + a.topic().unit
                                 : " / " + a.baseline().name());
                 differences.add(new Difference(
-                        name,
+                        a.topic().comparesPeaks() ? name + ", typical" : name,
                         isBaseline ? a.value() : a.typicalRatio(),
                         isBaseline ? b.value() : b.typicalRatio(),
                         b.value().median() / a.value().median() - 1,

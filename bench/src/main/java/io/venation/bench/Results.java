@@ -22,7 +22,7 @@ import org.HdrHistogram.Histogram;
 /**
  * Contains one run of {@code venation bench all}.
  *
- * @param machine     facts about it and about the rounds, by name.
+ * @param machine     facts about it and the options of the run, by name.
  * @param foreignLoad part of the processor time that other processes and other virtual machines have taken, 0..1.
  * @param series      all figures. A baseline precedes the figures that use it.
  * @param roundTrips  of all rounds, in nanoseconds.
@@ -74,7 +74,7 @@ record Results(
     /**
      * The host of a virtual machine can move two cores, so that they share a cache for a while. A raw ring is then several times as fast.
      * The 95th percentile counts as the long distance. If at least 95 % of the rounds have the short one, all rounds count.
-     * A JVM with less than 5 % of usable rounds does not count, because it has no meaningful peak.
+     * A JVM does not count if less than 5 % of its rounds remain, because so few rounds can all be disturbed.
      */
     private static void omitNearRounds(final double[][] rounds, final double[][] distances) {
         final double limit = NEAR_FACTOR
@@ -84,8 +84,9 @@ record Results(
             final long farCount = Arrays.stream(distances[jvm])
                     .filter(distance -> distance >= limit)
                     .count();
+            final boolean hasTooFew = 100 * farCount < 5L * distances[jvm].length;
             for (int round = 0; round < rounds[jvm].length; round++) {
-                if (distances[jvm][round] < limit || 100 * farCount < 5L * distances[jvm].length) {
+                if (hasTooFew || distances[jvm][round] < limit) {
                     rounds[jvm][round] = Double.NaN;
                 }
             }
@@ -148,9 +149,8 @@ record Results(
         final long ofLatency = omittedPercent(Topic.LATENCY);
         return ofThroughput + ofLatency == 0
                 ? verdict
-                : verdict + " The cores were near to each other in " + ofThroughput
-                        + " % of the rounds of throughput, and in " + ofLatency
-                        + " % of those of latency. The figures omit these rounds.";
+                : verdict + " The figures omit " + ofThroughput + " % of the rounds of throughput and " + ofLatency
+                        + " % of those of latency, because the cores were often near to each other.";
     }
 
     Map<String, Object> json() {

@@ -45,7 +45,11 @@ record Series(Topic topic, String name, double[][] rounds, Series baseline) {
             return comparesPeaks() ? List.of(unit, "peak", "ratio of the peaks") : List.of(unit, "ratio");
         }
 
-        /** Returns the name of the figure of {@link #DISTANCE} that has the same rounds as a figure of this topic. */
+        /**
+         * Returns the name of the figure of {@link #DISTANCE} that has the same rounds as a figure of this topic.
+         *
+         * @param figure its name, or the first word of it. Only latency uses that word, which names the transport.
+         */
         String distanceName(final String figure) {
             final String transport = this == LATENCY ? figure.split(" ")[0] + " " : "";
             return "during " + transport + name().toLowerCase(Locale.ROOT);
@@ -57,7 +61,7 @@ record Series(Topic topic, String name, double[][] rounds, Series baseline) {
         return ofJvms(jvm -> Spread.of(rounds[jvm]).median());
     }
 
-    /** Returns the median of the peaks of the JVMs. A peak is the 95th percentile of the rounds, so other work has hardly disturbed it. */
+    /** Returns the median of the peaks of the JVMs. A peak is the 95th percentile of the rounds of one JVM. */
     Spread peak() {
         return ofJvms(jvm -> Spread.percentile95(rounds[jvm]));
     }

@@ -65,10 +65,8 @@ final class Survey {
         scaling();
         stages();
         final Map<String, String> facts = new LinkedHashMap<>(Machine.facts());
-        facts.put(
-                "rounds",
-                rounds + " of " + TimeUnit.NANOSECONDS.toMillis(durationNs)
-                        + " ms"); // bench compare names a difference
+        // bench compare warns if two runs have different options.
+        facts.put("options", "--rounds " + rounds + " --millis " + TimeUnit.NANOSECONDS.toMillis(durationNs));
         return new Results(facts, load.foreign(), series, roundTrips);
     }
 

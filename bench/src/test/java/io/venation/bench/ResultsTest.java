@@ -51,7 +51,7 @@ final class ResultsTest {
     }
 
     private static Difference ofRatios(final Results before, final Results after) {
-        return difference(before, after, "sealed / raw");
+        return difference(before, after, "sealed / raw, typical");
     }
 
     private static Difference difference(final Results before, final Results after, final String name) {
@@ -166,7 +166,7 @@ final class ResultsTest {
                 mixed.of(Topic.THROUGHPUT).getLast().ratio());
         assertEquals(0.05, mixed.of(Topic.SCALING).getLast().ratio().median(), "this topic has no distance");
         assertEquals(6, mixed.of(Topic.THROUGHPUT).getLast().jvmCount());
-        assertTrue(mixed.verdict().contains("in 60 % of the rounds of throughput"), mixed.verdict());
+        assertTrue(mixed.verdict().contains("omit 60 % of the rounds of throughput"), mixed.verdict());
         assertTrue(join(10, 10, 0, 0, 0, 0, 0).doubts().contains("Fewer than 6 JVMs have usable rounds."));
     }
 
