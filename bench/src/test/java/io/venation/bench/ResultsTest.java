@@ -122,6 +122,14 @@ final class ResultsTest {
         assertFalse(difference(before, after, "sealed / raw, peaks").exceedsNoise());
     }
 
+    @Test
+    void shouldNotCompareFiguresWithoutFrames() {
+        final Series none = new Series(Topic.THROUGHPUT, "raw", new double[Spread.COUNT_MINIMUM][1], null);
+        final Results empty = new Results(
+                Map.of(), 0, List.of(none, new Series(Topic.THROUGHPUT, "sealed", none.rounds(), none)), Map.of());
+        assertFalse(ofRatios(empty, empty).isReliable());
+    }
+
     /** A real JVM had one usable round of 180, and that round was disturbed. */
     @Test
     void shouldOmitAJvmWithHardlyAnyUsableRound() {
