@@ -7,6 +7,7 @@ import io.venation.host.NodeClient;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeDirectory;
 import io.venation.host.VenationNode;
+import io.venation.host.internal.Equivocation;
 import io.venation.ledger.CommitReceipt;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerState;
@@ -158,7 +159,7 @@ final class VenationLedger implements MeasuredLedger {
     public static void main(final String[] args) throws IOException {
         LowPriority.lowerCompiler();
         if (Epoch.Trust.valueOf(args[3]) == Epoch.Trust.NOBODY) {
-            System.setProperty("io.venation.lie", args[0] + LIE); // see ClusterLedger
+            Equivocation.enable(Path.of(args[0] + LIE));
         }
         final BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
         try (VenationNode node = node(Path.of(args[0]), args[1], input.readLine(), Boolean.parseBoolean(args[2]))) {

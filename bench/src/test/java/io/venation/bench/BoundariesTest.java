@@ -157,6 +157,28 @@ final class BoundariesTest {
         assertEquals(Set.of("SystemCipher", "NativeHash"), namesOf(NativeHash.class, declaresNative));
     }
 
+    /** No setting may let a production node sign conflicting votes. */
+    @Test
+    void shouldLetOnlyTheEntryPointOfTrialsEnableEquivocation() throws Exception {
+        assertEquals(
+                Set.of("TriedNodeMain"), namesOf(LatticePlane.class, model -> calls(model, "Equivocation.enable")));
+        assertEquals(
+                Set.of(),
+                namesOf(
+                        LatticePlane.class,
+                        model -> calls(model, "LyingHost.<init>") && !calls(model, "Equivocation.condition")));
+    }
+
+    private static boolean calls(final ClassModel model, final String method) {
+        for (final var entry : model.constantPool()) {
+            if (entry instanceof final MemberRefEntry member
+                    && (member.owner().asInternalName() + "." + member.name().stringValue()).endsWith("/" + method)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** A second logging binding would collide with that of an application. */
     @Test
     void shouldGiveApplicationsNoLoggingBinding() throws IOException {

@@ -99,7 +99,8 @@ final class TriedNode implements AutoCloseable {
     void start(final String address, final int pagePort, final String joinLine, final String... options)
             throws IOException {
         final List<String> command = new ArrayList<>(ChildJvm.command(
-                VenationMain.class.getName(),
+                TriedNodeMain.class.getName(),
+                lieFile().toString(),
                 "node",
                 "start",
                 "--dir",
@@ -113,7 +114,6 @@ final class TriedNode implements AutoCloseable {
                 "--json"));
         command.add(1, FAST_COMPILER);
         command.addAll(1, COMPILE_ON_DEMAND);
-        command.add(1, "-Dio.venation.lie=" + lieFile()); // see ClusterLedger
         command.addAll(List.of(options));
         if (joinLine != null) {
             command.addAll(List.of("--join", "-"));

@@ -13,6 +13,7 @@ import io.venation.consensus.Evidence;
 import io.venation.consensus.LyingHost;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
+import io.venation.host.internal.Equivocation;
 import io.venation.ledger.Beacon;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.CommitReceipt;
@@ -46,8 +47,6 @@ import io.venation.store.RootedStore;
 import io.venation.store.StoreListener;
 import io.venation.store.StoreOptions;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -91,8 +90,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class ClusterLedger implements Ledger, AutoCloseable {
     private static final String EPOCHS = "epochs";
     private static final String CONSENSUS = "consensus";
-    /** System property of {@code venation try}: this node lies to the other members while a file with this name exists. */
-    private static final String LIE = "io.venation.lie";
     /** Time between two turns while the node connects to a cluster, or while commands wait. No signal triggers the retry of a refused one. */
     private static final long BUSY_MS = 5;
 
@@ -230,10 +227,11 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         consensusHost = new ProtocolHost(parts, CONSENSUS, consensusCodec, output);
         clusters = new EpochClusters(
                 site, shared.channels, output, directory, thread, clock, self, () -> node, () -> store.force());
-        final String lie = System.getProperty(LIE);
         final Host voter = new VotingHost(consensusHost, directory, founding.network(), errors);
         consensus = new ConsensusClusters(
-                lie == null ? voter : new LyingHost(voter, clusters::others, () -> Files.exists(Path.of(lie))),
+                Equivocation.condition()
+                        .<Host>map(condition -> new LyingHost(voter, clusters::others, condition))
+                        .orElse(voter),
                 clusters,
                 () -> node,
                 Committee.TURN_LENGTH,

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.FreePort;
 import io.venation.consensus.Evidence;
+import io.venation.host.internal.Equivocation;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.OrderedMap;
 import io.venation.ledger.Outcome;
@@ -38,7 +39,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class StrangersLedgerTest {
     private static final int PORT_COUNT = 5;
     private static final byte[] DONE = {OrderedMap.DONE};
-    private static final String LIE = "io.venation.lie";
 
     @TempDir
     private Path folder;
@@ -76,12 +76,12 @@ final class StrangersLedgerTest {
         launch("c", FreePort.find(PORT_COUNT), first.invite(TimeUnit.HOURS.toMillis(1)));
         final int port = FreePort.find(PORT_COUNT);
         if (lastLies) {
-            System.setProperty(LIE, folder.toString()); // exists
+            Equivocation.enable(folder); // exists
         }
         try {
             launch("d", port, first.invite(TimeUnit.HOURS.toMillis(1)));
         } finally {
-            System.clearProperty(LIE);
+            Equivocation.disable();
         }
         for (final VenationNode node : nodes) {
             while (node.ledger().epoch().trust() == Epoch.Trust.MEMBERS) {
