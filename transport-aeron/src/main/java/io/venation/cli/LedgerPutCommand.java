@@ -17,6 +17,8 @@ import picocli.CommandLine.Spec;
         description = "Put a value into the ledger. Print its height, which orders all changes.",
         footer = {
             "",
+            "The command succeeds when the members have signed the change. After a timeout, it reports that the outcome is unknown.",
+            "",
             "If the current value does not meet the condition, nothing changes, and the exit code is 1. With a condition, the command first"
                     + " checks for a majority. If that check fails, nothing changes either.",
             "",

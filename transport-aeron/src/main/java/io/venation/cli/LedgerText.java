@@ -140,10 +140,10 @@ final class LedgerText {
         }
     }
 
-    /** Submits a command for the map. Repeats it while a transaction has locked its key. */
+    /** Submits a command for the map, and waits for its certificate. Repeats it while a transaction has locked its key. */
     static Submission submit(final NodeClient client, final byte... command) throws IOException {
         final long startNs = System.nanoTime();
-        Submission submission = client.submit(command);
+        Submission submission = client.submitCertified(command);
         while (submission.outcome().result()[0] == OrderedMap.LOCKED) {
             if (System.nanoTime() - startNs > LOCK_NS) {
                 throw new CommandFailure(
@@ -151,7 +151,7 @@ final class LedgerText {
                                 + " venation ledger list");
             }
             Interruption.pause(RETRY_NS);
-            submission = client.submit(command);
+            submission = client.submitCertified(command);
         }
         return submission;
     }

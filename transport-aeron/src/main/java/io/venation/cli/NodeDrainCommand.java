@@ -63,7 +63,7 @@ final class NodeDrainCommand implements Callable<Integer> {
             if (!isCancelled) {
                 requireRoom(status, id, capacities);
             }
-            client.submit(io.venation.cam.StoreCommand.drain(id.digest(), !isCancelled)
+            client.submitCertified(io.venation.cam.StoreCommand.drain(id.digest(), !isCancelled)
                     .toBytes());
             if (isDrained(client, id) == isCancelled) {
                 throw new CommandFailure("the ledger has not confirmed the command. Try again");

@@ -35,10 +35,13 @@ import io.venation.codec.node.ToldDecoder;
 import io.venation.codec.node.WorkDecoder;
 import io.venation.frame.LatticeFrame;
 import io.venation.ledger.CertifiedMap;
+import io.venation.ledger.CommandResult;
 import io.venation.ledger.CommitReceipt;
 import io.venation.ledger.Epoch;
+import io.venation.ledger.EpochHistory;
 import io.venation.ledger.Ledger;
 import io.venation.ledger.LedgerDefinition;
+import io.venation.ledger.LedgerState;
 import io.venation.ledger.Outcome;
 import io.venation.ledger.StateProof;
 import io.venation.node.Certificate;
@@ -59,6 +62,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.concurrent.BlockingQueue;
@@ -99,7 +103,7 @@ public final class NodeClient implements AutoCloseable {
     /**
      * The result of {@link #submit}.
      *
-     * @param outcome    without a receipt.
+     * @param outcome    with a receipt only after {@link #submitCertified}.
      * @param durationNs time until the outcome.
      */
     public record Submission(Outcome outcome, long durationNs) {}
@@ -131,6 +135,15 @@ public final class NodeClient implements AutoCloseable {
         private static final long serialVersionUID = 1L;
 
         UnreachableException(final String message) {
+            super(message);
+        }
+    }
+
+    /** Contains a failure that the node has reported. */
+    private static final class ReportedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        ReportedException(final String message) {
             super(message);
         }
     }
@@ -195,6 +208,8 @@ public final class NodeClient implements AutoCloseable {
     private final MessageOutput output;
     /** See {@link #selectLedger}. */
     private String ledger;
+    /** The members that have signed the last receipt of the selected ledger, or null. */
+    private EpochHistory history;
 
     NodeClient(final InetAddress source, final String address, final String node, final KeyDirectory keys)
             throws IOException {
@@ -241,6 +256,7 @@ public final class NodeClient implements AutoCloseable {
      */
     public synchronized void selectLedger(final String name) {
         ledger = name;
+        history = null;
     }
 
     /** Sends a request for the selected ledger. */
@@ -270,7 +286,7 @@ public final class NodeClient implements AutoCloseable {
         }
         final MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(message, 0);
         if (header.templateId() == FailureDecoder.TEMPLATE_ID) {
-            throw new IOException(text(new FailureDecoder().wrapAndApplyHeader(message, 0, header)));
+            throw new ReportedException(text(new FailureDecoder().wrapAndApplyHeader(message, 0, header)));
         }
         if (header.templateId() != decoder.sbeTemplateId()) {
             throw new IOException("the node has sent an unexpected answer. Does it run another version?");
@@ -510,6 +526,49 @@ public final class NodeClient implements AutoCloseable {
         submitted.getResult(result, 0, result.length);
         return new Submission(
                 new Outcome(submitted.height(), (int) submitted.index(), result, null), submitted.durationNs());
+    }
+
+    /**
+     * Submits a command, and waits until a certificate of the members covers it and its result.
+     *
+     * @param command as for {@link #submit}.
+     * @return the outcome, with a verified receipt.
+     * @throws IOException if the node refuses the command, or if the outcome is unknown. The message distinguishes the two.
+     */
+    public synchronized Submission submitCertified(final byte... command) throws IOException {
+        requireLength("command", command, Ledger.COMMAND_LIMIT);
+        final long startNs = System.nanoTime();
+        CommitReceipt receipt = null;
+        try {
+            receipt = submitForReceipt(command, Requests.LEDGER_MS + ANSWER_MS);
+            final long durationNs = System.nanoTime() - startNs;
+            final CommandResult applied = receipt.applied();
+            if (!Arrays.equals(applied.command(), command)
+                    || !historyOf(receipt.state()).isValid(receipt)) {
+                throw new IOException("the node has sent a wrong receipt");
+            }
+            return new Submission(
+                    new Outcome(applied.height(), applied.index(), applied.result(), receipt), durationNs);
+        } catch (final IOException e) {
+            if (receipt == null
+                    && e instanceof ReportedException
+                    && !e.getMessage().contains(Requests.LATE_EFFECT)) {
+                throw e;
+            }
+            throw new IOException(
+                    "the outcome is unknown, so check it before you repeat the command: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the changes of the members up to a state. The latest state costs a command, so it is the last resort. */
+    private EpochHistory historyOf(final LedgerState state) throws IOException {
+        if (history == null || history.signers(state) == null) {
+            history = state(false).check();
+        }
+        if (history.signers(state) == null) {
+            history = state(true).check();
+        }
+        return history;
     }
 
     /**

@@ -85,6 +85,9 @@ final class Requests {
     /** Time for the signatures of other members, if their users want the same change now. */
     private static final long SIGNERS_MS = 2_000;
 
+    /** Part of the failure after a timeout. Clients of all versions recognise an unknown outcome by it. */
+    static final String LATE_EFFECT = "A command can still take effect later. ";
+
     static final String NO_STATE = "no node has provided the state of the ledger. Try again";
 
     /** Most requests of a user without an answer. Each answer needs memory until the user reads it. */
@@ -524,7 +527,7 @@ final class Requests {
 
     /** Does the same for any ledger, whose {@link ClusterLedger#arguments} the message then contains. */
     static <T> T await(final CompletableFuture<T> result, final String arguments) throws IOException {
-        return await(result, arguments, "A command can still take effect later. ");
+        return await(result, arguments, LATE_EFFECT);
     }
 
     /** Does the same for a request that changes nothing. */
