@@ -167,6 +167,24 @@ public final class Overlay implements Protocol {
         return new State(old.incarnation(), known.stream().limit(State.LIMIT).toList());
     }
 
+    /**
+     * Checks the id of a network against the signatures in a durable state.
+     *
+     * @param state   of a node that is not running.
+     * @param network id.
+     * @return false if the known nodes have signed their addresses for another network.
+     */
+    public static boolean canBelongTo(final Message state, final Digest network) {
+        final List<Certificate> signed = ((State) state)
+                .members().stream()
+                        .filter(member -> member.incarnation() > 0 && !member.isRemoved())
+                        .map(member -> new Certificate(
+                                member.statement(network),
+                                List.of(new Certificate.Vote(member.node(), member.signature()))))
+                        .toList();
+        return signed.isEmpty() || signed.stream().anyMatch(Certificate::isValid);
+    }
+
     /** Returns all known nodes, in the order of their sites. The result is the same object until one of them changes. */
     public List<Member> members() {
         return members.all();

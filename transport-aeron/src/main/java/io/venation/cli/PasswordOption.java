@@ -42,7 +42,8 @@ final class PasswordOption {
                                 + (password.length > 0
                                         ? "the key has another password. Check --password-file or $"
                                         : "the key has a password. Set --password-file or $")
-                                + PASSWORD_VARIABLE,
+                                + PASSWORD_VARIABLE + ". If " + path.resolve("key.p12")
+                                + " is damaged, restore it from a copy",
                         e);
             }
             final KeyDirectory opened = new KeyDirectory(path, answer);

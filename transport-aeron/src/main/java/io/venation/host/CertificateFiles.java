@@ -68,9 +68,12 @@ final class CertificateFiles implements AutoCloseable {
                 StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE,
                 LinkOption.NOFOLLOW_LINKS);
-        final String header = Branches.header(network, epoch);
-        length = file.size() <= header.length() ? 0 : file.size();
-        write(length == 0 ? header : ""); // the last line can be cut off
+        length = 0;
+        write(Branches.header(network, epoch)); // also repairs a damaged one
+        if (file.size() > length) {
+            length = file.size();
+            write(""); // the last line can be cut off
+        }
         opened = epoch;
     }
 

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * these copies after a restart. One thread.
  */
 final class DamagedFrames implements AutoCloseable {
-    private static final String NAME = "damaged";
+    static final String NAME = "damaged";
     /** All changes in this time share one write. */
     private static final long SAVE_MS = 1_000;
 

@@ -35,19 +35,22 @@ final class FirstStart {
         final NodeDirectory directory = context.directory;
         final Founding known = directory.founding();
         if (known != null) {
-            if (context.invitation != null && !directory.hasJoinedWith(context.invitation)) {
+            if (context.invitation != null
+                    && (!directory.hasJoinedWith(context.invitation) || hasLostMembers(directory))) {
                 joinAgain(context, known);
             }
             return known;
         }
         if (directory.hasOldNetwork()) {
+            final String ifLost = ". If the old key was lost, restore "
+                    + directory.keys().path().resolve("key.p12") + " from a copy instead";
             if (Files.exists(directory.frames().resolve(KeptFrames.MARKER))) {
                 throw new IOException(directory.path()
                         + " contains the frames of the old key, which a new node would delete. Join in another"
-                        + " directory. Keep this one until `venation store verify` finds all files");
+                        + " directory. Keep this one until `venation store verify` finds all files" + ifLost);
             }
             if (context.invitation == null) {
-                throw new IOException(directory.path() + NEW_KEY);
+                throw new IOException(directory.path() + NEW_KEY + ifLost);
             }
             directory.forgetInvitations();
         }
@@ -77,6 +80,10 @@ final class FirstStart {
         directory.joinedWith(context.invitation);
         directory.founding(founding); // last, so that a failed attempt can be repeated
         return founding;
+    }
+
+    private static boolean hasLostMembers(final NodeDirectory directory) throws IOException {
+        return directory.entry() == null && directory.overlayState() == null;
     }
 
     /** Lets a node return to its network with a new line, for example after the others have forgotten it. */

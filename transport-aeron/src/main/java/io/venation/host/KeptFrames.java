@@ -44,7 +44,7 @@ import java.util.stream.Stream;
 final class KeptFrames implements AutoCloseable {
     /**
      * Name of a file that marks the store of a node. The path is not enough, because a link or a mount can lead to the store. It is empty,
-     * or contains the number of the last sweep.
+     * or contains the number of the last sweep and its complement. Earlier versions have written no complement.
      */
     static final String MARKER = "of-network";
 
@@ -144,16 +144,21 @@ final class KeptFrames implements AutoCloseable {
                 Files.createFile(directory.resolve(MARKER));
                 StoreFiles.PLAIN.forceDirectory(directory);
             }
-            final byte[] marker = Files.readAllBytes(directory.resolve(MARKER));
-            sweep = marker.length == Long.BYTES
-                    ? ByteBuffer.wrap(marker).order(ByteOrder.LITTLE_ENDIAN).getLong()
-                    : 0;
+            sweep = sweepIn(Files.readAllBytes(directory.resolve(MARKER)));
         } catch (final IOException e) {
             disk.close();
             throw e;
         }
         scrub = disk.scrub(Long.MAX_VALUE, ThreadLocalRandom.current().nextLong(disk.slotCount() + 1));
         releaseSoon(); // the previous process can have ended before it released the space
+    }
+
+    /** Returns the number in a marker, or 0 if it is damaged. With too high a number, no sweep would ever free a frame. */
+    static long sweepIn(final byte... marker) {
+        final ByteBuffer numbers = ByteBuffer.wrap(marker).order(ByteOrder.LITTLE_ENDIAN);
+        final boolean isIntact = marker.length == Long.BYTES
+                || (marker.length == 2 * Long.BYTES && numbers.getLong(0) == ~numbers.getLong(Long.BYTES));
+        return isIntact ? numbers.getLong(0) : 0;
     }
 
     private void lose(final Digest frame) {
@@ -442,9 +447,10 @@ final class KeptFrames implements AutoCloseable {
             try (FileChannel channel = StoreFiles.open(marker, StandardOpenOption.WRITE)) {
                 StoreFiles.write(
                         channel,
-                        ByteBuffer.allocate(Long.BYTES)
+                        ByteBuffer.allocate(2 * Long.BYTES)
                                 .order(ByteOrder.LITTLE_ENDIAN)
-                                .putLong(0, next),
+                                .putLong(0, next)
+                                .putLong(Long.BYTES, ~next),
                         0);
                 StoreFiles.PLAIN.force(marker, channel);
             }

@@ -1,6 +1,7 @@
 package io.venation.host;
 
 import io.venation.consensus.Evidence;
+import io.venation.node.Certificate;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
 import io.venation.store.StoreFiles;
@@ -33,12 +34,24 @@ final class ProvenLies {
         if (Files.exists(directory)) {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
                 for (final Path file : files) {
-                    put(Evidence.parse(Files.readAllBytes(file)), file);
+                    read(file);
                 }
-            } catch (final IllegalArgumentException e) {
-                throw new IOException(directory + ": contains a damaged proof. Move the directory away", e);
             }
         }
+    }
+
+    /** Ignores a damaged proof, which could accuse another node. The next proof against the same node replaces the file. */
+    private void read(final Path file) throws IOException {
+        try {
+            final Evidence evidence = Evidence.parse(Files.readAllBytes(file));
+            if (evidence.isValid(Certificate::isValid)) {
+                put(evidence, file);
+                return;
+            }
+        } catch (final IllegalArgumentException e) {
+            // reported below
+        }
+        errors.onError(new IOException(file + ": is damaged, so the node ignores this proof. Delete it"));
     }
 
     private String put(final Evidence evidence, final Path file) {

@@ -187,7 +187,12 @@ public final class VenationNode implements AutoCloseable {
         }
         final AutoCloseable lock = context.directory.lock();
         try {
-            final VenationNode node = new VenationNode(context, lock, FirstStart.foundOrJoin(context));
+            final DirectoryCheck check =
+                    new DirectoryCheck(context.directory, line -> report(context.errors, new IOException(line)));
+            check.run(context.invitation != null);
+            final Founding founding = FirstStart.foundOrJoin(context);
+            check.copyNetwork();
+            final VenationNode node = new VenationNode(context, lock, founding);
             try {
                 node.start();
                 return node;
@@ -654,6 +659,13 @@ public final class VenationNode implements AutoCloseable {
      */
     public ClusterLedger ledger() {
         return ledger;
+    }
+
+    /** Returns the members of the main ledger, without waiting for it. Empty if this node does not use the ledger. */
+    public List<NodeId> ledgerMembers() {
+        return ledger == null
+                ? List.of()
+                : ledger.history().latest().members().stream().map(NodeId::of).toList();
     }
 
     /**
