@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -182,12 +183,16 @@ final class NodeStartCommand implements Callable<Integer> {
         }
         final LinePrinter printer = new LinePrinter(console);
         final CommandMetrics process = new CommandMetrics(node.path());
+        final AtomicReference<VenationNode> launched = new AtomicReference<>();
         final NodeContext context = new NodeContext(node.directory())
                 .listen(listen.text())
                 .address((address == null ? listen : address).text())
                 .zone(zone)
                 .invitation(join == null ? null : invitation(console))
-                .statusFormat(status -> NodeStatusText.of(status, process))
+                .statusFormat(status -> NodeStatusText.of(
+                        status,
+                        launched.get() == null ? List.of() : launched.get().ledgerMembers(),
+                        process))
                 .onBroadcast(broadcast -> print(printer, broadcast))
                 .onError(error -> printer.error(error instanceof IOException ? error.getMessage() : error.toString()));
         if (store) {
@@ -212,8 +217,9 @@ final class NodeStartCommand implements Callable<Integer> {
                         VenationNode.launch(context); // can wait long, until an interruption ends the process
                 StatusPage page = pageOption.open(
                         List.of(new NodeMetrics(running), process),
-                        () -> NodeStatusText.fields(new NodeMetrics(running).status()),
+                        () -> NodeStatusText.fields(new NodeMetrics(running).status(), running.ledgerMembers()),
                         store ? gateway(running, node.path()) : null)) {
+            launched.set(running);
             Interruption.defer();
             console.error("node " + running.id() + " runs at " + running.address() + page.greeting());
             if (admitsGuests) {

@@ -28,16 +28,25 @@ final class NodeStatusText {
 
     /** Returns the same text as the page of the node. If the process cannot read its disk, the values of the disk are missing. */
     static String of(final NodeStatus status, final Metrics.Source process) {
+        return of(status, List.of(), process);
+    }
+
+    /** Does the same with the members of the main ledger. */
+    static String of(final NodeStatus status, final List<NodeId> members, final Metrics.Source process) {
         final Samples metrics = NodeMetrics.of(status);
         try {
             process.addTo(metrics);
         } catch (final IOException e) {
             // other commands need the status to repair the network
         }
-        return StatusJson.of("venation node start", metrics, fields(status));
+        return StatusJson.of("venation node start", metrics, fields(status, members));
     }
 
     static Map<String, Object> fields(final NodeStatus status) {
+        return fields(status, List.of());
+    }
+
+    static Map<String, Object> fields(final NodeStatus status, final List<NodeId> members) {
         final Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("network", status.network().toString());
         fields.put("node", name(status.node()));
@@ -45,6 +54,7 @@ final class NodeStatusText {
                 "nodes",
                 status.members().stream().map(member -> member(status, member)).toList());
         fields.put("leader", status.leader() == null ? null : name(status.leader()));
+        fields.put("main_ledger_members", members.stream().map(NodeId::toString).toList());
         fields.put("access", status.access());
         fields.put(
                 "changes", status.changes().stream().map(NodeStatusText::change).toList());
