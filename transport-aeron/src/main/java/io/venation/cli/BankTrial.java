@@ -50,6 +50,11 @@ final class BankTrial extends LedgerTrial {
     }
 
     @Override
+    DiskFaults diskFaults() {
+        return null;
+    }
+
+    @Override
     String commandNames() {
         return "run, kill, start, stop, cont, cut, heal or quit";
     }

@@ -41,6 +41,11 @@ final class CutTrial extends LedgerTrial {
     }
 
     @Override
+    DiskFaults diskFaults() {
+        return null;
+    }
+
+    @Override
     String commandNames() {
         return "put, get, delete, kill, start, stop, cont, cut, heal or quit";
     }
@@ -83,7 +88,7 @@ final class CutTrial extends LedgerTrial {
             writes.add(new Write(key, value));
         } else {
             final byte[] command = value == null ? OrderedMap.delete(key) : OrderedMap.put(key, value);
-            print("height " + client.submit(command).outcome().height());
+            print("height " + client.submitCertified(command).outcome().height());
         }
     }
 

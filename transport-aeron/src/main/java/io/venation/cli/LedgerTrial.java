@@ -35,6 +35,7 @@ class LedgerTrial extends Trial {
     /** The last known members. */
     private List<TriedNode> members = List.of();
 
+    private final DiskFaults diskFaults = new DiskFaults(this);
     private int commandCount;
 
     /**
@@ -177,6 +178,12 @@ class LedgerTrial extends Trial {
         return found;
     }
 
+    /** Asks a running node for the members. */
+    final List<TriedNode> currentMembers() throws IOException {
+        await("a node knows the members", () -> !updateMembers(epoch(first())).isEmpty());
+        return members;
+    }
+
     /** Fails if the ledger cannot change. */
     private void requireMajority() {
         final long runningCount = members.stream().filter(TriedNode::isRunning).count();
@@ -209,15 +216,26 @@ class LedgerTrial extends Trial {
 
     @Override
     String audit(final long seed, final Duration duration) throws IOException {
-        final LedgerAudit audit = new LedgerAudit(this, seed);
-        final String failure = audit.run(duration);
-        commandCount = audit.commandCount();
-        return failure;
+        try (LedgerAudit audit = new LedgerAudit(this, seed)) {
+            final String failure = audit.run(duration);
+            commandCount = audit.commandCount();
+            return failure;
+        }
+    }
+
+    @Override
+    DiskFaults diskFaults() {
+        return diskFaults;
+    }
+
+    /** Begins the faults of an audit that must not coincide with a damaged disk. */
+    void afterDiskFaults(final long seed) throws IOException {
+        // only members that trust nobody have such faults
     }
 
     @Override
     String commandNames() {
-        return "put, get, delete, members, recover, kill, start, stop, cont, cut, heal or quit";
+        return "put, get, delete, members, recover, damage, kill, start, stop, cont, cut, heal or quit";
     }
 
     @Override
@@ -279,7 +297,7 @@ class LedgerTrial extends Trial {
 
     /** Submits a command, and prints the result. */
     void submit(final byte... command) throws IOException {
-        final NodeClient.Submission submission = first().client().submit(command);
+        final NodeClient.Submission submission = first().client().submitCertified(command);
         print("height %d, %.0f ms".formatted(submission.outcome().height(), submission.durationNs() / 1e6));
     }
 

@@ -40,7 +40,19 @@ final class LedgerWriter implements Runnable {
         /** By key: about the latest value. */
         private final Map<String, String> values = new ConcurrentHashMap<>();
 
+        private final CertificateChain chain = new CertificateChain();
+        private volatile boolean needsReceipts = true;
         private volatile boolean isDone;
+
+        /** Returns the certificates that the writers have received. */
+        CertificateChain chain() {
+            return chain;
+        }
+
+        /** Lets the writers accept answers without receipts. Those need not survive a damaged disk. */
+        void omitReceipts() {
+            needsReceipts = false;
+        }
 
         /** Lets all writers end after their current command. */
         void end() {
@@ -97,6 +109,7 @@ final class LedgerWriter implements Runnable {
         final long startNs = System.nanoTime();
         final StateProof state = client.state(true);
         final long endNs = System.nanoTime();
+        work.chain.add(state.state());
         final byte[] value = new CertifiedMap(state.state(), client::frame).get(RawText.encode(key));
         events.add(readOf(key, value, state.state().height(), startNs, endNs));
     }
@@ -131,7 +144,11 @@ final class LedgerWriter implements Runnable {
         final long startNs = System.nanoTime();
         Outcome outcome = null;
         try {
-            outcome = client.submit(command).outcome();
+            outcome = (work.needsReceipts ? client.submitCertified(command) : client.submit(command)).outcome();
+            if (outcome.receipt() != null) {
+                work.chain.add(outcome.receipt().state());
+                work.chain.add(outcome.receipt().frameProof());
+            }
         } finally {
             final boolean isMet = outcome == null || outcome.result()[0] == OrderedMap.DONE;
             events.add(new Event(

@@ -175,7 +175,6 @@ final class NetworkAudit {
     private volatile boolean isDone;
     private volatile String failure;
     private volatile int sweepCount;
-    private boolean isCut;
 
     NetworkAudit(final NetworkTrial trial, final long seed) {
         this.trial = trial;
@@ -197,7 +196,9 @@ final class NetworkAudit {
                 .toList();
         try {
             final long startNs = System.nanoTime();
-            while (System.nanoTime() - startNs < duration.toNanos()) {
+            damageDisks(startNs, duration);
+            final long endNs = DiskFaults.endOfOthersNs(startNs, duration);
+            while (System.nanoTime() - endNs < 0) {
                 trial.letClientsWork(random, storedCount::get, FILES_PER_FAULT);
                 trial.requireAlive();
                 disturb();
@@ -242,11 +243,30 @@ final class NetworkAudit {
 
     // ---- faults
 
+    /** Damages any files of one node after the other. Meanwhile, more clients write to the ledger and compare its certificates. */
+    private void damageDisks(final long startNs, final Duration duration) throws IOException {
+        if (!trial.diskFaults().isDue(startNs, duration)) {
+            return;
+        }
+        try (LedgerAudit ledger = new LedgerAudit(trial, random.nextLong())) {
+            do {
+                isPaused = false;
+                ledger.damageDisk();
+                pauseUntilRepaired();
+            } while (trial.diskFaults().isDue(startNs, duration));
+            final String problem = ledger.finish();
+            if (problem != null) {
+                throw new CommandFailure(problem);
+            }
+        }
+        isPaused = false;
+    }
+
     /** Injects a fault, or ends all faults. Sometimes, there are several at a time. */
     private void disturb() throws IOException {
         final List<TriedNode> running =
                 trial.running().stream().filter(node -> !node.isFull()).toList();
-        final boolean isFaulty = isCut || running.size() < trial.nodes().size();
+        final boolean isFaulty = trial.isCut() || running.size() < trial.nodes().size();
         if (isFaulty && (running.size() < NetworkTrial.COPY_COUNT || random.nextInt(3) > 0)) {
             endFaults();
             return;
@@ -262,17 +282,13 @@ final class NetworkAudit {
                 trial.print("node " + node.number() + " is killed");
             }
             case 1 -> trial.pause(node, true);
-            case 2 -> {
-                trial.cut(random);
-                isCut = true;
-            }
+            case 2 -> trial.cut(random);
             default -> trial.fill(node, true);
         }
     }
 
     private void endFaults() throws IOException {
         trial.heal();
-        isCut = false;
         trial.restartAll();
     }
 
@@ -286,7 +302,7 @@ final class NetworkAudit {
             trial.killNow(node);
             node.lose();
             trial.print("node " + node.number() + " has lost its disk, and starts as a new node");
-            trial.start(node, trial.joinLine());
+            trial.start(node, trial.joinLine(trial.first()));
         } else {
             final long frameCount = NetworkTrial.frameCount(node, Metric.STORE_FRAMES);
             trial.killNow(node);
@@ -294,11 +310,16 @@ final class NetworkAudit {
             trial.print("node " + node.number() + " has damaged frames");
             trial.restart(node);
         }
+        pauseUntilRepaired();
+        isPaused = false;
+    }
+
+    /** Pauses the clients, and waits until all nodes have their frames. */
+    private void pauseUntilRepaired() throws IOException {
         isPaused = true;
         trial.await("all uploads have ended", () -> workingCount.get() == 0);
         trial.awaitCopies();
         trial.await("each holder has all its frames on its disk", this::hasAllCopies);
-        isPaused = false;
     }
 
     /** Changes bits in the first file with frames. */

@@ -89,7 +89,7 @@ final class NetworkTrial extends LedgerTrial {
 
     @Override
     String commandNames() {
-        return "put, get, name, kill, start, stop, cont, cut, heal or quit";
+        return "put, get, name, damage, kill, start, stop, cont, cut, heal or quit";
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.venation.cli;
 
 import io.venation.host.NodeClient;
 import io.venation.ledger.Epoch;
-import io.venation.ledger.StateProof;
 import io.venation.receipt.Digest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +59,7 @@ final class StrangersTrial extends LedgerTrial {
 
     @Override
     String commandNames() {
-        return "put, get, delete, lie, kill, start, stop, cont, cut, heal or quit";
+        return "put, get, delete, lie, damage, kill, start, stop, cont, cut, heal or quit";
     }
 
     @Override
@@ -97,16 +96,18 @@ final class StrangersTrial extends LedgerTrial {
 
     @Override
     void submit(final byte... command) throws IOException {
-        final NodeClient client = first().client();
-        final NodeClient.Submission submission = client.submit(command);
-        final long height = submission.outcome().height();
-        await(
-                "the members have signed height " + height,
-                () -> client.state(false).state().height() >= height);
-        final StateProof proof = client.state(false);
+        final NodeClient.Submission submission = first().client().submitCertified(command);
         print("height %d, signed by %d of %d, %.0f ms"
                 .formatted(
-                        height, proof.certificate().signatures().size(), memberCount(), submission.durationNs() / 1e6));
+                        submission.outcome().height(),
+                        submission
+                                .outcome()
+                                .receipt()
+                                .certificate()
+                                .signatures()
+                                .size(),
+                        memberCount(),
+                        submission.durationNs() / 1e6));
     }
 
     private void lie(final TriedNode node) throws IOException {
@@ -160,11 +161,20 @@ final class StrangersTrial extends LedgerTrial {
         return lies;
     }
 
-    /** Lets one node lie all the time. */
+    private TriedNode liar(final long seed) {
+        return nodes().get(Math.floorMod(seed, memberCount()));
+    }
+
+    /** A member with a damaged disk counts as faulty, so no other one may lie before. */
+    @Override
+    void afterDiskFaults(final long seed) throws IOException {
+        lie(liar(seed));
+    }
+
+    /** Lets one node lie from the end of the disk faults on. */
     @Override
     String audit(final long seed, final Duration duration) throws IOException {
-        final TriedNode liar = nodes().get((int) (seed % memberCount()));
-        lie(liar);
+        final TriedNode liar = liar(seed);
         final String failure = super.audit(seed, duration);
         if (failure != null) {
             return failure;

@@ -31,6 +31,7 @@ abstract class Trial implements AutoCloseable {
     private final Path directory;
     private final List<TriedNode> nodes;
     private int faultCount;
+    private boolean isCut;
     private boolean isDeletedOnClose;
 
     /** {@link #await} checks it until it is met. */
@@ -74,16 +75,15 @@ abstract class Trial implements AutoCloseable {
     final void startAll() throws IOException {
         final TriedNode first = nodes.getFirst();
         first.directory().address(address(first));
-        final String joinLine = joinLine();
+        final String joinLine = joinLine(first);
         for (final TriedNode node : nodes) {
             start(node, node == first ? null : joinLine);
         }
     }
 
-    /** Returns a line with which new nodes join node 1. */
-    final String joinLine() throws IOException {
-        return nodes.getFirst()
-                .directory()
+    /** Returns a line with which new nodes join a node. */
+    final String joinLine(final TriedNode inviter) throws IOException {
+        return inviter.directory()
                 .invite(System.currentTimeMillis() + TimeUnit.HOURS.toMillis(1))
                 .line();
     }
@@ -97,6 +97,11 @@ abstract class Trial implements AutoCloseable {
 
     /** Returns what the nodes have done during the {@link #audit}: a plural noun, and a number. */
     abstract Map.Entry<String, Integer> work();
+
+    /** Returns the disk faults, or null if the scenario has none. */
+    DiskFaults diskFaults() {
+        return null;
+    }
 
     /** Runs a command that only this scenario has. Returns false if it has none with this name. */
     abstract boolean run(String name, String argument) throws IOException;
@@ -146,7 +151,9 @@ abstract class Trial implements AutoCloseable {
                 onHeal();
             }
             default -> {
-                if (!run(words[0], argument)) {
+                if (words[0].equals("damage") && diskFaults() != null) {
+                    diskFaults().run(argument);
+                } else if (!run(words[0], argument)) {
                     throw new IllegalArgumentException(words[0] + ": unknown command. Use " + commandNames());
                 }
             }
@@ -190,6 +197,7 @@ abstract class Trial implements AutoCloseable {
 
     final void cut(final List<Integer> one, final List<Integer> other) {
         faultCount++;
+        isCut = true;
         network.cut(one, other);
         print("no bytes pass between " + one + " and " + other);
     }
@@ -203,7 +211,12 @@ abstract class Trial implements AutoCloseable {
         cut(numbers.subList(0, size), numbers.subList(size, numbers.size()));
     }
 
+    final boolean isCut() {
+        return isCut;
+    }
+
     final void heal() {
+        isCut = false;
         network.heal();
         print("all lines work");
     }

@@ -7,10 +7,12 @@ import io.venation.host.NodeDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.agrona.IoUtil;
 
 /** A node of {@code venation try}: a process, its directory, and what it has printed. One thread. */
@@ -31,6 +33,8 @@ final class TriedNode implements AutoCloseable {
     /** Changes when the node loses its disk. Clients use it too. */
     private volatile NodeDirectory directory;
 
+    private final FaultyDisk disk;
+
     private int startCount;
     /** Length of the log when the process was started. */
     private int startOffset;
@@ -46,11 +50,28 @@ final class TriedNode implements AutoCloseable {
         this.path = path;
         this.listen = listen;
         directory = NodeDirectory.withoutPassword(path);
+        disk = new FaultyDisk(path, path.resolve("older"), this::isOfTrial);
     }
 
-    /** Deletes everything that the node has on its disk. The next start makes a new node. */
-    void lose() {
-        IoUtil.delete(path.toFile(), true);
+    /** Returns whether the trial has put a file into the directory of the node. */
+    private boolean isOfTrial(final Path file) {
+        return path.relativize(file).getName(0).toString().matches("log|lie|older|messages-\\d+");
+    }
+
+    FaultyDisk disk() {
+        return disk;
+    }
+
+    /** Adds a fault to the log of the node. */
+    void note(final String fault) throws IOException {
+        Files.writeString(log(), "fault: " + fault + "\n", StandardOpenOption.APPEND);
+    }
+
+    /** Deletes everything that the node has on its disk, except its log. The next start makes a new node. */
+    void lose() throws IOException {
+        try (Stream<Path> entries = Files.list(path)) {
+            entries.filter(entry -> !entry.equals(log())).forEach(entry -> IoUtil.delete(entry.toFile(), true));
+        }
         directory = NodeDirectory.withoutPassword(path);
     }
 

@@ -7,6 +7,7 @@ import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -46,6 +47,10 @@ import picocli.CommandLine.Spec;
             "  put KEY VALUE        change the map",
             "  delete KEY           delete an entry",
             "  get KEY [--proof]    print a value; with --proof, also write a proof of it",
+            "",
+            "Only with ledger, strangers and network:",
+            "  damage N [flip|zero|truncate|delete|older [FILE]]",
+            "                       kill node N, damage one of its files, and start it",
             "",
             "Only with cut:",
             "  put KEY VALUE --provisional [--at N]",
@@ -158,6 +163,14 @@ public final class TryCommand implements VenationCommand {
     @Option(names = "--seconds", paramLabel = "N", description = "Inject faults for N seconds, and check the result.")
     private Integer seconds;
 
+    @Option(
+            names = "--disk-faults",
+            paramLabel = "N",
+            description =
+                    "With ledger, strangers and network: damage N files, up to eight per restart, and check the result."
+                            + " The other faults of --seconds follow (default: damage files for a quarter of --seconds).")
+    private Integer diskFaultCount;
+
     @Option(names = "--seed", paramLabel = "SEED", description = "Seed of the faults. The times still differ.")
     private Long seed;
 
@@ -187,7 +200,19 @@ public final class TryCommand implements VenationCommand {
             throw new ParameterException(
                     spec.commandLine(), "--nodes=" + count + ": must be " + scenario.fewest + " to " + scenario.most);
         }
-        if (seconds != null && seconds < 1 || seconds == null && seed != null) {
+        if (diskFaultCount != null
+                && (diskFaultCount < 0
+                        || !EnumSet.of(Scenario.LEDGER, Scenario.STRANGERS, Scenario.NETWORK)
+                                .contains(scenario))) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--disk-faults=" + diskFaultCount
+                            + (diskFaultCount < 0
+                                    ? ": must be at least 0"
+                                    : ": only ledger, strangers and network have disk faults"));
+        }
+        final boolean isInteractive = seconds == null && diskFaultCount == null;
+        if (seconds != null && seconds < 1 || isInteractive && seed != null) {
             throw new ParameterException(
                     spec.commandLine(),
                     seconds == null ? "--seed: add --seconds N" : "--seconds=" + seconds + ": must be at least 1");
@@ -196,10 +221,13 @@ public final class TryCommand implements VenationCommand {
         final long chosenSeed = seed == null ? new SplittableRandom().nextLong(1_000_000_000) : seed;
         try (Trial trial = scenario.start.create(console, count, port, json)) {
             trial.start();
-            if (seconds == null) {
+            if (diskFaultCount != null) {
+                trial.diskFaults().want(diskFaultCount);
+            }
+            if (isInteractive) {
                 interact(console, trial);
             } else {
-                final String failure = trial.audit(chosenSeed, Duration.ofSeconds(seconds));
+                final String failure = trial.audit(chosenSeed, Duration.ofSeconds(seconds == null ? 0 : seconds));
                 report(console, trial, chosenSeed, failure);
                 if (failure != null) {
                     return VenationMain.EXIT_FAILURE; // the logs stay
@@ -213,15 +241,23 @@ public final class TryCommand implements VenationCommand {
     private void report(final Console console, final Trial trial, final long usedSeed, final String failure) {
         final String workName = trial.work().getKey();
         final int workCount = trial.work().getValue();
+        final DiskFaults disks = trial.diskFaults();
         if (json) {
             final Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("ok", failure == null);
             fields.put("seed", usedSeed);
             fields.put("faults", trial.faultCount());
+            if (disks != null) {
+                fields.put("disk_faults", disks.count());
+                fields.put("halts", disks.haltCount());
+            }
             fields.put(workName, workCount);
             fields.put("failure", failure);
             console.line(Json.of(fields));
         } else {
+            if (disks != null) {
+                console.line("%d disk faults, %d halts with a remedy".formatted(disks.count(), disks.haltCount()));
+            }
             console.line("%d faults, %d %s: %s"
                     .formatted(
                             trial.faultCount(),
@@ -229,8 +265,10 @@ public final class TryCommand implements VenationCommand {
                             workName,
                             failure == null
                                     ? "no failure"
-                                    : failure + ". Repeat: venation try " + name + " --seconds " + seconds + " --seed "
-                                            + usedSeed + ". Logs: " + trial.directory()));
+                                    : failure + ". Repeat: venation try " + name
+                                            + (seconds == null ? "" : " --seconds " + seconds)
+                                            + (diskFaultCount == null ? "" : " --disk-faults " + diskFaultCount)
+                                            + " --seed " + usedSeed + ". Logs: " + trial.directory()));
         }
     }
 

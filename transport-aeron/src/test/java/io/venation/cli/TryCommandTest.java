@@ -73,6 +73,7 @@ final class TryCommandTest {
     void shouldBreakALedgerAsTold() throws Exception {
         final CommandRun run = Forked.withInput("""
                 put colour green
+                damage 4 flip overlay
                 kill 1
                 get colour --proof
                 members 2 3 4
@@ -93,6 +94,10 @@ final class TryCommandTest {
         final String[] patterns = {
             "4 nodes; 1, 2 and 3 keep the ledger, [123] leads\\. Page: http://127\\.0\\.0\\.1:\\d+/",
             "height \\d+, \\d+ ms",
+            "node 4: overlay has a flipped bit in byte \\d+",
+            "node 4 starts",
+            "node 4 has halted, and gets its remedy: .+/4/overlay: is missing or damaged.+",
+            "node 4 is healthy after \\d+\\.\\d s",
             "writes continue after \\d+\\.\\d s; [23] leads",
             "green at height \\d+, signed by [23] of 3: .+colour\\.proof",
             "epoch \\d+; the longest write took \\d+ ms",
@@ -114,9 +119,9 @@ final class TryCommandTest {
                 venation: get: add a key, and --proof for a proof
                 venation: too few of these nodes run. Start more of them first
                 venation: '5': must be the number of a node, from 1 to 4
-                venation: jump: unknown command. Use put, get, delete, members, recover, kill, start, stop, cont, cut, heal or quit
+                venation: jump: unknown command. Use put, get, delete, members, recover, damage, kill, start, stop, cont, cut, heal or quit
                 """, run.err());
-        final Path proof = Path.of(lines[3].substring(lines[3].indexOf(": ") + 2));
+        final Path proof = Path.of(lines[7].substring(lines[7].indexOf(": ") + 2));
         assertTrue(CommandRun.of("inspect", proof.toString()).out().contains(": colour is green\n"));
         IoUtil.delete(proof.getParent().toFile(), false);
     }
@@ -211,7 +216,7 @@ final class TryCommandTest {
         }
         assertEquals("""
                 venation: lie: no other node may lie
-                venation: members: unknown command. Use put, get, delete, lie, kill, start, stop, cont, cut, heal or quit
+                venation: members: unknown command. Use put, get, delete, lie, damage, kill, start, stop, cont, cut, heal or quit
                 """, run.err());
         final Path evidence = Path.of(lines[3].substring(lines[3].lastIndexOf(", ") + 2));
         final CommandRun inspected = CommandRun.of("inspect", evidence.toString());
@@ -278,7 +283,7 @@ final class TryCommandTest {
                 venation: get: add a stored object, and a new file or directory
                 venation: name: add a file or directory, and a name for it
                 venation: name my-site: there is a snapshot of that name. Choose another one, or replace it: venation snapshot create --replace
-                venation: jump: unknown command. Use put, get, name, kill, start, stop, cont, cut, heal or quit
+                venation: jump: unknown command. Use put, get, name, damage, kill, start, stop, cont, cut, heal or quit
                 """, run.err());
         assertEquals("<p>Hello", Files.readString(folder.resolve("site-copy/index.html")));
     }
