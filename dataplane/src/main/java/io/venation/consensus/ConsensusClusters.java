@@ -358,6 +358,21 @@ public final class ConsensusClusters implements Clusters, Protocol {
     }
 
     @Override
+    public LedgerState lastSigned(final Epoch epoch) {
+        return hasOtherClusters(epoch) ? others.lastSigned(epoch) : null;
+    }
+
+    /** Members that do not trust each other need no record. Their blocks form a hash chain, and their votes are durable. */
+    @Override
+    public void recordSigned(final Epoch epoch, final LedgerState state, final Runnable onDurable) {
+        if (hasOtherClusters(epoch)) {
+            others.recordSigned(epoch, state, onDurable);
+        } else {
+            force(onDurable);
+        }
+    }
+
+    @Override
     public void force(final Runnable onDurable) {
         others.force(onDurable);
     }

@@ -121,6 +121,27 @@ public interface Clusters {
     void force(Runnable onDurable);
 
     /**
+     * Returns the last state of {@link #recordSigned}, also after a restart. The member signs only states that extend it.
+     *
+     * @param epoch of which this node is a member.
+     * @return the state; null if there is none, or if these clusters keep no record.
+     */
+    default LedgerState lastSigned(final Epoch epoch) {
+        return null;
+    }
+
+    /**
+     * Makes the store durable, and records apart from the log that the member of this node signs a state.
+     *
+     * @param epoch     of the member.
+     * @param state     which {@link #lastSigned} returns from now on.
+     * @param onDurable runs on the thread of the host when both are durable.
+     */
+    default void recordSigned(final Epoch epoch, final LedgerState state, final Runnable onDurable) {
+        force(onDurable);
+    }
+
+    /**
      * Runs an action when the member of this node is not in an election. During an election, a member can apply entries that a later leader
      * removes.
      *

@@ -30,6 +30,9 @@ public final class LedgerClient implements Ledger {
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
     /** Pause after a refusal. */
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** Seconds with a refused token, and without any other answer, after which the client gives up its id. */
+    static final int DISOWNED_LIMIT = 15;
+
     /** An idle client registers again before the members remove it. */
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(ClientTable.LIFE_MS) / 2;
 
@@ -127,6 +130,10 @@ public final class LedgerClient implements Ledger {
     /** Whether the last answer was a refusal. The receipt of an earlier command must not delay the next attempt. */
     private boolean isRefused;
 
+    /** See {@link #onDisowned}. */
+    private int disownedCount;
+
+    private long disownedNs;
     private long resendNs;
     private long usedNs;
 
@@ -323,7 +330,10 @@ public final class LedgerClient implements Ledger {
                 client = answer.client();
                 answered = 0;
             }
+        } else if (answer.code() == Answer.Code.UNKNOWN_CLIENT && answer.client() == 0 && client != 0) {
+            onDisowned(nowNs);
         } else if (answer.client() == client) {
+            disownedCount = 0;
             switch (answer.code()) {
                 case APPLIED -> {
                     isRefused = false;
@@ -338,6 +348,20 @@ public final class LedgerClient implements Ledger {
                     isRefused = true;
                     resendNs = Math.min(resendNs, nowNs + RETRY_NS);
                 }
+            }
+        }
+    }
+
+    /**
+     * Handles the answer that an id has another token. A damaged log can lose a registration that was not certified yet, and another client
+     * then gets the id. But a hostile node can cause single answers of this kind too.
+     */
+    private void onDisowned(final long nowNs) {
+        if (triedCount > 0 && (disownedCount == 0 || nowNs - disownedNs >= SILENCE_NS)) {
+            disownedNs = nowNs;
+            if (++disownedCount == DISOWNED_LIMIT) {
+                disownedCount = 0;
+                expire();
             }
         }
     }

@@ -12,6 +12,9 @@ import org.agrona.DirectBuffer;
 /**
  * Applies the log of an epoch. Signs the states, and sends receipts for the commands that certified states contain.
  *
+ * <p>A member signs a state only if its log extends the last certified one, and the last one that it has signed itself. Two majorities
+ * share a member. So all certificates lie on one chain, even if the cluster delivers a wrong log.
+ *
  * <p>One thread, that of the host.
  */
 final class LedgerMember {
@@ -24,6 +27,11 @@ final class LedgerMember {
     private final NavigableMap<Long, Digest> senders = new TreeMap<>();
 
     private LedgerState signed;
+
+    /** Whether this member must still vote for {@link #signed}, and whether all members receive that vote at once. */
+    private boolean isVoteDue;
+
+    private boolean isVoteForAll;
     /** The certified state that this member has reached last, or that it reaches next. */
     private LedgerState certified;
 
@@ -115,19 +123,59 @@ final class LedgerMember {
             return;
         }
         // All members make the same choice, so that the followers receive the votes of a majority for the same state.
-        final boolean isForAll = signed == null
+        isVoteForAll = signed == null
                 || machine.isClosed()
                 || state.logTimeMs() / LedgerProtocol.SHARE_MS != signed.logTimeMs() / LedgerProtocol.SHARE_MS;
         signed = state;
         if (machine.proof() != null) {
             protocol.add(machine.proof());
         }
-        if (state.isAfter(protocol.state())) {
-            final Runnable sign = () -> protocol.sign(state, isForAll ? null : clusters.receiptSender(epoch));
-            clusters.afterElection(epoch, () -> clusters.force(sign));
-        }
+        isVoteDue = true;
         certify();
         states.update();
+    }
+
+    /** Signs the latest state, as soon as it extends the certified log and the last signature of this member. */
+    private void vote() {
+        final LedgerState state = signed;
+        if (!isVoteDue || !maySign(state)) {
+            return;
+        }
+        isVoteDue = false;
+        final boolean isForAll = isVoteForAll;
+        final Runnable sign = () -> protocol.sign(state, isForAll ? null : clusters.receiptSender(epoch));
+        clusters.afterElection(epoch, () -> {
+            if (maySign(state)) { // the election can have taken long
+                clusters.recordSigned(epoch, state, sign);
+            }
+        });
+    }
+
+    private boolean maySign(final LedgerState state) {
+        final LedgerState last = lastSigned();
+        return state.isAfter(protocol.state())
+                && hasCertifiedLog()
+                && (last == null || state.equals(last) || state.isAfter(last) && machine.contains(last));
+    }
+
+    /** Returns the last state that this member has signed; null if there is none, or if a certificate has superseded it. */
+    private LedgerState lastSigned() {
+        final LedgerState last = clusters.lastSigned(epoch);
+        return last != null && last.isAfter(protocol.state()) ? last : null;
+    }
+
+    /** Returns whether the log of this member begins with the longest certified one that its node knows. */
+    boolean hasCertifiedLog() {
+        final LedgerState latest = protocol.state();
+        return latest == null
+                || latest.epoch() < epoch.number() // the first entry of the log proves the end of the epoch before
+                || latest.epoch() == epoch.number() && machine.contains(latest);
+    }
+
+    /** See {@link LedgerNode#appliedHeight}. */
+    long appliedHeight() {
+        final LedgerState last = lastSigned();
+        return last != null && last.height() <= machine.height() && !machine.contains(last) ? -1 : machine.height();
     }
 
     /** Returns whether this member has applied commands since the last call. If not, it cannot reach the latest state by itself. */
@@ -142,6 +190,7 @@ final class LedgerMember {
      * one, so it uses earlier ones.
      */
     void certify() {
+        vote(); // a new certificate can supersede the signature that has prevented the vote
         certifyReached();
         if (certified == null || !certified.isAfter(machine.state())) {
             certified = protocol.state();

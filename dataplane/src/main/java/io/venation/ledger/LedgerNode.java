@@ -584,6 +584,28 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     }
 
     /**
+     * Returns whether the answers of {@link #apply} may leave this node. Until then, they can come from a log that lacks certified commands.
+     *
+     * @param epoch of the member.
+     * @return true if the log of the member begins with the longest certified one that this node knows.
+     */
+    public boolean mayAnswer(final Epoch epoch) {
+        final LedgerMember member = members.get(epoch);
+        return member != null && member.hasCertifiedLog();
+    }
+
+    /**
+     * Returns how far a member has applied its log.
+     *
+     * @param epoch of the member.
+     * @return the height; −1 if the member does not run, or if its log contradicts its last signature.
+     */
+    public long appliedHeight(final Epoch epoch) {
+        final LedgerMember member = members.get(epoch);
+        return member == null ? -1 : member.appliedHeight();
+    }
+
+    /**
      * Returns how long a member has spent on deferred states between entries.
      *
      * @param epoch of the member.

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -40,7 +41,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   LedgerNode.submit ─► LedgerClient ─► log: entries in one order ─► LedgerNode.apply at each member
  * </pre>
  *
- * <p>A log never loses a committed entry. It commits only while a majority of its members runs, and {@link World#divide} has not
+ * <p>A log loses a committed entry only in {@link DisksScenario}. It commits only while a majority of its members runs, and {@link World#divide} has not
  * separated them. One thread, that of the
  * world. Tests plant a bug in a subclass.
  */
@@ -88,6 +89,8 @@ public class ModelLedger implements AutoCloseable {
         private Digest leader;
         /** Counts the leaders. */
         private int term;
+
+        private boolean isDamaged;
 
         Log(final Epoch epoch) {
             this.epoch = epoch;
@@ -156,7 +159,7 @@ public class ModelLedger implements AutoCloseable {
     private final class Site implements Clusters {
         private final Host host;
         private final Digest id;
-        private final MemoryFrameStore disk;
+        private MemoryFrameStore disk;
         private final Map<Epoch, Member> members = new HashMap<>();
         private LedgerNode node;
 
@@ -219,7 +222,9 @@ public class ModelLedger implements AutoCloseable {
         @Override
         public void start(final Epoch epoch) {
             members.keySet().retainAll(node.epochs());
-            host.after(delayMs(), members.computeIfAbsent(epoch, key -> new Member(this, log(key)))::apply);
+            if (files(id).join(epoch)) {
+                host.after(delayMs(), members.computeIfAbsent(epoch, key -> new Member(this, log(key)))::apply);
+            }
         }
 
         @Override
@@ -241,7 +246,10 @@ public class ModelLedger implements AutoCloseable {
 
         @Override
         public void fail(final Epoch epoch, final Throwable cause) {
-            throw new IllegalStateException(cause);
+            if (!log(epoch).isDamaged || !(cause instanceof OtherStateException)) {
+                throw new IllegalStateException(cause);
+            }
+            members.remove(epoch);
         }
 
         @Override
@@ -285,6 +293,20 @@ public class ModelLedger implements AutoCloseable {
         }
 
         @Override
+        public LedgerState lastSigned(final Epoch epoch) {
+            return files(id).lastSigned(epoch);
+        }
+
+        @Override
+        public void recordSigned(final Epoch epoch, final LedgerState state, final Runnable onDurable) {
+            files(id).sign(epoch, state);
+            force(() -> {
+                files(id).force();
+                onDurable.run();
+            });
+        }
+
+        @Override
         public void force(final Runnable onDurable) {
             ModelLedger.this.force(host, disk, onDurable);
         }
@@ -301,6 +323,8 @@ public class ModelLedger implements AutoCloseable {
     private final Map<Epoch, Log> logs = new LinkedHashMap<>();
     /** By node. */
     private final Map<Digest, Site> sites = new HashMap<>();
+    /** By node. */
+    private final Map<Digest, ModelFiles> files = new HashMap<>();
     /** The nodes that have reported that the ledger is split. */
     private final Set<Digest> splitNodes = new HashSet<>();
     /** All frames that the nodes have sent. */
@@ -338,9 +362,38 @@ public class ModelLedger implements AutoCloseable {
         final Site before = sites.get(host.self());
         final Site site = new Site(host, before == null ? newDisk() : afterCrash(before.disk));
         sites.put(host.self(), site);
+        files(host.self()).onStart();
         site.node = factory.create(host, site.disk, kernels, site::frame, site);
         host.after(0, site::work);
         return site.node;
+    }
+
+    ModelFiles files(final Digest node) {
+        return files.computeIfAbsent(node, _ -> new ModelFiles());
+    }
+
+    /** Deletes the states of a node that is down. */
+    void loseStore(final Digest node) {
+        sites.get(node).disk.close();
+        sites.get(node).disk = newDisk();
+    }
+
+    /** Changes an entry of each log, or ends the log there. Members that have passed it keep their state until they start again. */
+    void damageLogs(final UnaryOperator<byte[]> damage) {
+        for (final Log log : logs.values()) {
+            final int size = log.entries.size();
+            if (size == 0) {
+                continue;
+            }
+            log.isDamaged = true;
+            final int index = size - 1 - random.nextInt(random.nextInt(size) + 1); // mostly near the end
+            final Entry entry = log.entries.get(index);
+            if (entry.frame != null && random.nextBoolean()) {
+                log.entries.set(index, new Entry(entry.timeMs, damage.apply(entry.frame), entry.sender));
+            } else {
+                log.entries.subList(index, size).clear();
+            }
+        }
     }
 
     private MemoryFrameStore newDisk() {

@@ -679,6 +679,18 @@ public class ReplicatedStateMachine {
         states.limit(STATE_LIMIT);
     }
 
+    /**
+     * Returns whether the log of this machine begins with that of a state. Also returns true if the machine has reached a later certified
+     * state, which supersedes this one.
+     */
+    boolean contains(final LedgerState state) {
+        final long height = state.height();
+        if (height < equalHeight || state.equals(states.get(height))) {
+            return true;
+        }
+        return height <= height() && log.head(height).root().equals(state.logRoot());
+    }
+
     /** Returns the states that this machine has pinned. */
     Collection<LedgerState> states() {
         return states.all();
@@ -698,6 +710,11 @@ public class ReplicatedStateMachine {
         final long height = state.height();
         final LedgerState own = state.epoch() == epoch.number() ? states.get(height) : null;
         if (own == null) {
+            if (state.epoch() == epoch.number() && height <= height() && !contains(state)) {
+                throw new OtherStateException("height=" + height + ": " + OTHER_STATE + ". The root of its log is "
+                        + log.head(height).root() + ", that of the majority " + state.logRoot()
+                        + ". The states were equal at height " + equalHeight);
+            }
             return List.of();
         }
         if (!own.equals(state)) {

@@ -102,6 +102,25 @@ final class LedgerClientTest {
         assertEquals(5, outcomes.size());
     }
 
+    /** A damaged log has lost the registration, and another client has got the same id. */
+    @Test
+    void shouldGiveUpAnIdThatBelongsToAnotherClient() {
+        put(1);
+        work();
+        member.found();
+        member.answer(1, TestMember.REGISTER);
+        put(2);
+        for (int i = 0; i < LedgerClient.DISOWNED_LIMIT; i++) {
+            assertEquals(1, outcomes.size());
+            work();
+            nowNs += SECOND_NS;
+        }
+        assertEquals(Outcome.UNKNOWN, outcomes.getLast());
+        put(3);
+        work();
+        assertEquals(OrderedMap.DONE, outcomes.get(2).result()[0]);
+    }
+
     /** A hostile node can register in the name of this one, which then receives the answer. */
     @Test
     void shouldIgnoreTheIdOfAnotherClient() {

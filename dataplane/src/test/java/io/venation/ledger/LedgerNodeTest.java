@@ -2,6 +2,7 @@ package io.venation.ledger;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -88,6 +89,48 @@ final class LedgerNodeTest implements Clusters {
             node.sendCommands();
         }
         world.run(10);
+    }
+
+    private void replay(final List<byte[]> entries) {
+        entries.forEach(entry -> apply(founder, new UnsafeBuffer(entry), entry.length));
+        world.run(10);
+    }
+
+    private void restartMember() {
+        node.restart(founding.latest());
+        world.run(1_000);
+        timeMs = 0;
+    }
+
+    @Test
+    void shouldAnswerOnlyWithTheCertifiedLog() {
+        start(OrderedMap::new);
+        put((byte) 1);
+        put((byte) 2);
+        final List<byte[]> entries = List.copyOf(log);
+        restartMember();
+        replay(entries.subList(0, entries.size() - 1));
+        assertFalse(node.mayAnswer(founding.latest()));
+        replay(List.of(entries.getLast()));
+        assertTrue(node.mayAnswer(founding.latest()));
+    }
+
+    /** The entries have the same time, so the member makes no state of its own at the certified height. */
+    @Test
+    void shouldSignNothingAfterALogWithoutACertifiedCommand() {
+        start(OrderedMap::new);
+        put((byte) 1);
+        final LedgerState certified = node.state();
+        final byte[] registration = log.getFirst();
+        restartMember();
+        for (int i = 0; i <= certified.height(); i++) {
+            node.apply(founding.latest(), 1_000, new UnsafeBuffer(registration), 0, registration.length, founder);
+            assertFalse(node.mayAnswer(founding.latest()));
+        }
+        node.tick(founding.latest(), 9_000);
+        world.run(10);
+        assertEquals(certified, node.state());
+        assertEquals(OtherStateException.class, failures.getFirst().getClass());
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.venation.consensus.StrangersScenario;
 import io.venation.guest.GuestsScenario;
 import io.venation.ledger.BankScenario;
 import io.venation.ledger.CutScenario;
+import io.venation.ledger.DisksScenario;
 import io.venation.ledger.LedgerScenario;
 import io.venation.overlay.NodesScenario;
 import io.venation.sim.Fault;
@@ -39,7 +40,8 @@ import picocli.CommandLine.Spec;
                     + " its members), bank (clients move money between several ledgers), cut (nodes change a map although the lines"
                     + " between them are cut), network (nodes store each frame several times, and replace lost copies), strangers"
                     + " (nodes agree although some of them lie), loads (shards move to balance the reads of the nodes), guests"
-                    + " (nodes admit strangers with proofs of work, and refuse stolen and old proofs).",
+                    + " (nodes admit strangers with proofs of work, and refuse stolen and old proofs), disks (members of a ledger"
+                    + " start again with damaged files).",
             "",
             "A seed determines a run. If one fails, the command prints how to repeat it, and which faults it needs.",
             "",
@@ -51,6 +53,8 @@ public final class SimCommand implements VenationCommand {
     private static final Map<String, Supplier<Scenario>> SCENARIOS = new TreeMap<>(Map.of(
             "cut",
             CutScenario::new,
+            "disks",
+            DisksScenario::new,
             "guests",
             GuestsScenario::new,
             "loads",

@@ -62,9 +62,11 @@ final class SimCommandTest {
     @Test
     void shouldRefuseAnUnknownScenarioAndATraceOfManySeeds() {
         assertEquals(2, CommandRun.of("sim", "shop").exitCode());
-        assertTrue(CommandRun.of("sim", "shop")
-                .err()
-                .contains("shop: unknown scenario. Choose one of: bank, cut, guests, ledger, loads, network, nodes"));
+        assertTrue(
+                CommandRun.of("sim", "shop")
+                        .err()
+                        .contains(
+                                "shop: unknown scenario. Choose one of: bank, cut, disks, guests, ledger, loads, network, nodes"));
         assertEquals(2, CommandRun.of("sim", "nodes", "--trace").exitCode());
     }
 }
