@@ -44,8 +44,6 @@ import io.venation.security.NodeId;
 import io.venation.security.NodeKey;
 import io.venation.store.MappedFrameStore;
 import io.venation.store.RootedStore;
-import io.venation.store.StoreListener;
-import io.venation.store.StoreOptions;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.Comparator;
@@ -73,6 +71,7 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.slf4j.LoggerFactory;
 
 /**
  * The main ledger of a network or a named one, as one of its nodes uses it. An Aeron Cluster orders the commands of each epoch. If the members do not trust
@@ -164,6 +163,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
     private final ProvenLies lies;
     private final CertificateFiles certificates;
     private final EpochPlan plan;
+    private final Dropouts dropouts;
     private volatile boolean isClosed;
     /** See {@link #leader}. */
     private volatile Digest leader;
@@ -217,7 +217,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         lies = new ProvenLies(directory.evidence(), errors);
         certificates = new CertificateFiles(directory.evidence(), founding.network(), errors);
         site = new ClusterSite(shared.driver, shared.channels.name(), streams, directory.ledger(), errors);
-        EpochMember.hideLogsWithoutArchive(site);
+        final MemberFiles files = new MemberFiles(directory, founding.network(), errors);
         thread = new NodeThread("ledger", this::releaseStore, errors);
         final Signer signer = shared.signatures.wrap(self, new KeySigner(key, thread, this::runSignature));
         this.founding = new EpochHistory(founding.latest(), founding.nonce(), shared.signatures::isValid);
@@ -226,7 +226,9 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         host = new ProtocolHost(parts, EPOCHS, codec, output);
         consensusHost = new ProtocolHost(parts, CONSENSUS, consensusCodec, output);
         clusters = new EpochClusters(
-                site, shared.channels, output, directory, thread, clock, self, () -> node, () -> store.force());
+                site, shared.channels, output, files, thread, clock, self, () -> node, () -> store.force());
+        dropouts = new Dropouts(
+                self, directory.ledger(), clusters::describe, LoggerFactory.getLogger(ClusterLedger.class)::warn);
         final Host voter = new VotingHost(consensusHost, directory, founding.network(), errors);
         consensus = new ConsensusClusters(
                 Equivocation.condition()
@@ -341,18 +343,9 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
                         "this node has lost its votes, and could contradict them. Give it a new key: venation keys rotate"
                                 + directory.keys().option() + ". Then join again: venation node start --join LINE");
             }
-            store = MappedFrameStore.open(
-                    directory.ledger().resolve("store"),
-                    kernels,
-                    StoreOptions.DEFAULT.withHugePages(false),
-                    StoreListener.NONE);
+            store = StateStore.open(directory.ledger().resolve("store"), kernels, errors);
         } catch (final IOException e) {
             throw new CompletionException(e);
-        }
-        try {
-            StateSweep.run(store, kernels);
-        } catch (final IllegalStateException e) { // the old states stay
-            errors.onError(e);
         }
         node = new LedgerNode(
                 host, founding, store, kernels, applications, frames.others(), consensus, shared.neighbours);
@@ -470,6 +463,12 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         thread.run(() -> plan.limitRounds(count));
     }
 
+    private boolean isStuck(final Epoch latest) {
+        final LedgerState own = clusters.lastSigned(latest);
+        final long knownHeight = Math.max(height, own == null ? 0 : own.height());
+        return dropouts.check(latest, plan.runningMembers(), node.appliedHeight(latest), knownHeight);
+    }
+
     /** Tells the members that this node can keep the ledger. A member that has failed must not do so. */
     private void announce() {
         final Epoch latest = node.history().latest();
@@ -481,7 +480,8 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
                     (buffer, header) -> new PresentEncoder().wrapAndApplyHeader(buffer, 0, header));
             clusters.others().forEach(member -> output.accept(member, message));
         }
-        if (clusters.hasLostLog(latest)) {
+        if (clusters.hasLostLog(latest) || latest.members().contains(self) && isStuck(latest)) {
+            plan.onLogLost(self);
             final byte[] message = Requests.encodeCluster(
                     (buffer, header) -> new LogLostEncoder().wrapAndApplyHeader(buffer, 0, header));
             clusters.others().forEach(member -> output.accept(member, message));

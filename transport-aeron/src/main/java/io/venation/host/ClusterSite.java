@@ -4,23 +4,22 @@ import io.aeron.Aeron;
 import io.aeron.RethrowingErrorHandler;
 import io.aeron.archive.Archive;
 import io.aeron.archive.ArchiveThreadingMode;
-import io.aeron.archive.ArchiveTool;
 import io.aeron.archive.client.AeronArchive;
 import io.aeron.archive.client.ArchiveException;
+import io.aeron.cluster.RecordingLog;
 import io.aeron.cluster.service.ClusterTerminationException;
 import io.aeron.exceptions.AeronException;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.WorkSignal;
 import io.venation.frame.OffHeap;
 import java.io.File;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
@@ -43,12 +42,14 @@ final class ClusterSite implements AutoCloseable {
     /** Sleep of a part that waits for the driver. If it yielded instead, a start would take the processor from the running cluster. */
     private static final long ANSWER_SLEEP_NS = 500_000;
 
-    private static final String ARCHIVE = "archive";
+    static final String ARCHIVE = "archive";
     private static final int SEGMENT_LENGTH = 4 << 20;
     private static final int CATALOG_LENGTH = 64 << 10;
-    /** The error of an archive with a torn message. Only its text tells the id of the recording. */
-    private static final Pattern TORN = Pattern.compile("incomplete last fragment .*/(\\d+)-\\d+\\.rec");
+    /** The errors of an archive that reads a damaged recording. Only their texts tell the file. */
+    private static final Pattern DAMAGE = Pattern.compile(
+            "(?:CRC checksum mismatch|unexpected end of recording|recording segment not found).*segmentFile=((\\d+)-\\d+\\.rec)");
 
+    private final Set<Long> damagedRecordings = ConcurrentHashMap.newKeySet();
     private final EmbeddedDriver driver;
     private final String node;
     private final Path directory;
@@ -79,21 +80,10 @@ final class ClusterSite implements AutoCloseable {
         this.streams = streams;
     }
 
-    /** Returns whether it is certain that the archive does not exist. It can have been lost, or never have started. */
-    boolean lacksArchive() {
-        return Files.notExists(directory.resolve(ARCHIVE).resolve("archive.catalog"));
-    }
-
-    /** Starts the archive, unless it runs. Only members need it. */
+    /** Starts the archive, unless it runs. Only members need it. {@link LogCheck} must have run before. */
     synchronized void startArchive() {
-        while (archive == null) {
-            try {
-                archive = Archive.launch(newArchive());
-            } catch (final ArchiveException e) {
-                if (!removeTornMessage(e)) {
-                    throw e;
-                }
-            }
+        if (archive == null) {
+            archive = Archive.launch(newArchive());
         }
     }
 
@@ -118,14 +108,15 @@ final class ClusterSite implements AutoCloseable {
                 .fileSyncLevel(SYNC_LEVEL)
                 .catalogFileSyncLevel(SYNC_LEVEL)
                 .recordChecksum(ClusterSite::checksum)
+                .replayChecksum(ClusterSite::checksum)
                 .nanoClock(driver.newClient().nanoClock())
                 .epochClock(driver.newClient().epochClock())
-                .errorHandler(errors);
+                .errorHandler(this::onArchiveError);
     }
 
     /**
-     * Lets the archive recognise a complete last message after a crash. Without a checksum, it takes a message for torn if its last page
-     * contains only zeroes. The checksums of Aeron need a JVM flag that opens a package of the JDK.
+     * Protects each fragment of a log, so that the archive passes no damaged one on. It also tells a complete last message from one
+     * that a crash has torn. The checksums of Aeron need a JVM flag that opens a package of the JDK.
      */
     private static int checksum(final long address, final int offset, final int length) {
         final CRC32C checksum = new CRC32C();
@@ -133,22 +124,28 @@ final class ClusterSite implements AutoCloseable {
         return (int) checksum.getValue();
     }
 
-    /**
-     * Removes the last message of a log, if the archive has refused to start because a crash has torn it. The message never was durable
-     * here, so no commit has counted this node.
-     *
-     * @return whether the archive can start again.
-     */
-    private boolean removeTornMessage(final ArchiveException failure) {
-        final Matcher torn = TORN.matcher(failure.getMessage());
-        return torn.find()
-                && ArchiveTool.verifyRecording(
-                        new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8),
-                        directory.resolve(ARCHIVE).toFile(),
-                        Long.parseLong(torn.group(1)),
-                        Set.of(),
-                        null,
-                        segment -> true);
+    /** Reports a damaged recording once, instead of at each attempt to read it. */
+    private void onArchiveError(final Throwable error) {
+        final Matcher damage = DAMAGE.matcher(String.valueOf(error.getMessage()));
+        if (!damage.find()) {
+            errors.onError(error);
+        } else if (Stream.of(error.getStackTrace())
+                        .anyMatch(call -> call.getClassName().endsWith(".ReplaySession"))
+                && damagedRecordings.add(
+                        Long.parseLong(damage.group(2)))) { // otherwise another archive has sent the error
+            errors.onError(new IOException(directory.resolve(ARCHIVE).resolve(damage.group(1))
+                    + ": is damaged. The members begin a new log when a majority runs. Check the disk"));
+        }
+    }
+
+    /** Returns whether the archive has found damage in a log since its start. */
+    boolean isDamaged(final File log) {
+        if (damagedRecordings.isEmpty() || !new File(log, LogCheck.TERMS).exists()) {
+            return false;
+        }
+        try (RecordingLog terms = new RecordingLog(log, false)) {
+            return damagedRecordings.contains(terms.findLastTermRecordingId());
+        }
     }
 
     /**
@@ -162,7 +159,7 @@ final class ClusterSite implements AutoCloseable {
             case final AeronException event -> event.category() == AeronException.Category.WARN;
             default -> false;
         };
-        if (!isEvent) {
+        if (!isEvent && !DAMAGE.matcher(String.valueOf(error.getMessage())).find()) { // see onArchiveError
             errors.onError(error);
         }
     }

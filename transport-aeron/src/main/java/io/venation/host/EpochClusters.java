@@ -30,6 +30,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -55,7 +56,7 @@ final class EpochClusters implements Clusters {
     private final ClusterSite site;
     private final NodeChannels channels;
     private final BiConsumer<Digest, byte[]> output;
-    private final NodeDirectory directory;
+    private final MemberFiles files;
     private final NodeThread thread;
     private final NanoClock clock;
     private final Digest self;
@@ -116,7 +117,7 @@ final class EpochClusters implements Clusters {
      * @param site       for the members.
      * @param channels   of this node.
      * @param output     sends messages to other nodes.
-     * @param directory  remembers the last epoch that this node has joined.
+     * @param files      record what this node has joined and signed.
      * @param thread     of the ledger.
      * @param clock      for the time limits.
      * @param self       id of this node.
@@ -127,7 +128,7 @@ final class EpochClusters implements Clusters {
             final ClusterSite site,
             final NodeChannels channels,
             final BiConsumer<Digest, byte[]> output,
-            final NodeDirectory directory,
+            final MemberFiles files,
             final NodeThread thread,
             final NanoClock clock,
             final Digest self,
@@ -136,7 +137,7 @@ final class EpochClusters implements Clusters {
         this.site = site;
         this.channels = channels;
         this.output = output;
-        this.directory = directory;
+        this.files = files;
         this.thread = thread;
         this.clock = clock;
         this.self = self;
@@ -183,9 +184,9 @@ final class EpochClusters implements Clusters {
         return running.containsKey(epoch);
     }
 
-    /** Returns whether this node cannot take part in an epoch, because it has lost the log. */
+    /** Returns whether this node has lost the log of an epoch, or a part of it. */
     boolean hasLostLog(final Epoch epoch) {
-        return epoch.equals(lost);
+        return epoch.equals(lost) || site.isDamaged(EpochMember.directory(site, epoch));
     }
 
     /** Returns how long the member of this node needed to apply the log of an epoch. A restart takes about as long. */
@@ -256,7 +257,7 @@ final class EpochClusters implements Clusters {
                     .map(epoch -> EpochMember.directory(site, epoch))
                     .toList();
             final Epoch last = known.getLast();
-            for (final File log : EpochMember.logs(site)) {
+            for (final File log : EpochMember.logs(site.directory())) {
                 final long number = EpochMember.epochNumber(log);
                 final boolean isOver = number <= latest
                         || number == last.number()
@@ -308,22 +309,25 @@ final class EpochClusters implements Clusters {
      */
     private boolean mayJoin(final Epoch epoch, final EpochHistory history) {
         try {
-            final Epoch joined = directory.joinedEpoch();
-            if (joined == null
-                    || history.hasReplaced(joined)
-                    || epoch.number() > joined.number()
-                    || epoch.number() == joined.number() && epoch.attempt() > joined.attempt()) {
+            if (files.record().isNew(epoch, history)) {
                 EpochMember.makeLog(site, epoch);
-                directory.joinedEpoch(epoch);
+                files.join(epoch, history);
                 return true;
             }
-            final boolean hasLog = EpochMember.directory(site, epoch).exists();
+            final File log = EpochMember.directory(site, epoch);
+            final boolean hasLog = log.exists() && !site.isDamaged(log);
             if (!hasLog && epoch.equals(history.latest())) { // the logs of earlier epochs are deleted
                 lost = epoch;
                 site.errors()
-                        .onError(new IOException(
-                                site.directory() + ": the log of the ledger is lost. This node keeps the ledger"
-                                        + " again when the other members have begun a new log"));
+                        .onError(
+                                new IOException(
+                                        files.damage(log)
+                                                        .map(cause -> cause + ", so")
+                                                        .orElse(site.directory() + ":")
+                                                + " the log of the ledger is lost. "
+                                                + (epoch.members().size() > 2
+                                                        ? "This node keeps the ledger again when the other members have begun a new log"
+                                                        : "Unless the members have changed, continue from the last signed state: venation ledger recover")));
             }
             if (!hasLog && epoch.number() > history.latest().number()) { // report it when the epoch begins
                 thread.after(RETRY_MS, () -> started.remove(epoch));
@@ -457,15 +461,18 @@ final class EpochClusters implements Clusters {
         return Map.copyOf(invalid);
     }
 
-    @Override
-    public void onSplit(final Digest other) {
+    /** Returns the address of a node for messages, or its name if the address is unknown. */
+    String describe(final Digest other) {
         final String name = NodeId.of(other).name();
         final InetSocketAddress address = channels.address(name);
+        return address.equals(ChannelNodes.UNKNOWN) ? name : address.getHostString() + ":" + address.getPort();
+    }
+
+    @Override
+    public void onSplit(final Digest other) {
         site.errors()
                 .onError(new IOException("the ledger is split since a recovery: "
-                        + (address.equals(ChannelNodes.UNKNOWN)
-                                ? name
-                                : address.getHostString() + ":" + address.getPort())
+                        + describe(other)
                         + " keeps another one. Stop the nodes of one side, and let them join again with empty"
                         + " directories"));
     }
@@ -540,6 +547,27 @@ final class EpochClusters implements Clusters {
     }
 
     @Override
+    public LedgerState lastSigned(final Epoch epoch) {
+        return files.record().lastSigned(epoch);
+    }
+
+    @Override
+    public void recordSigned(final Epoch epoch, final LedgerState state, final Runnable onDurable) {
+        final LedgerService service = started.get(epoch);
+        if (isClosed || service == null) {
+            return;
+        }
+        final MutableInteger writeCount = new MutableInteger(2); // they run at the same time
+        final Runnable onWritten = () -> {
+            if (writeCount.decrementAndGet() == 0) {
+                onDurable.run();
+            }
+        };
+        files.sign(epoch, state, service.mark(), () -> thread.run(onWritten));
+        force(onWritten);
+    }
+
+    @Override
     public void force(final Runnable onDurable) {
         if (!isClosed) {
             waiting.add(onDurable);
@@ -580,6 +608,7 @@ final class EpochClusters implements Clusters {
     /** Ends the rest, after {@link #endMembers}. The store must be open, because its changes become durable. */
     void endClients() {
         disk.close(); // here, because only this thread adds actions
+        files.close();
         CloseHelper.quietCloseAll(clients.values());
         connections.close();
     }

@@ -255,8 +255,9 @@ final class EpochMember implements AutoCloseable {
     }
 
     /** Returns the directories of all logs. */
-    static List<File> logs(final ClusterSite site) {
-        final File[] logs = site.directory().toFile().listFiles((parent, name) -> name.startsWith(LOG_PREFIX));
+    static List<File> logs(final Path ledger) {
+        final File[] logs =
+                ledger.toFile().listFiles((parent, name) -> name.matches(LOG_PREFIX + "\\d{1,18}-\\d{1,18}"));
         return logs == null ? List.of() : List.of(logs);
     }
 
@@ -274,21 +275,6 @@ final class EpochMember implements AutoCloseable {
     static void makeLog(final ClusterSite site, final Epoch epoch) throws IOException {
         Files.createDirectories(directory(site, epoch).toPath());
         StoreFiles.PLAIN.forceDirectory(site.directory());
-    }
-
-    /**
-     * Renames the directories of the logs if the archive with their entries is missing. The member then knows that it has lost its log. If
-     * the archive was only not mounted, an operator can rename them back. Call this method before the archive starts.
-     */
-    static void hideLogsWithoutArchive(final ClusterSite site) throws IOException {
-        for (final File log : site.lacksArchive() ? logs(site) : List.<File>of()) {
-            if (new File(log, "recording.log").exists()) { // otherwise its member has never run
-                final Path lost = site.directory().resolve("lost-" + log.getName());
-                IoUtil.delete(lost.toFile(), true);
-                Files.move(log.toPath(), lost);
-                StoreFiles.PLAIN.forceDirectory(site.directory());
-            }
-        }
     }
 
     /** Deletes the log in a {@link #directory}. Its member is closed. If the archive is busy, the directory stays. */

@@ -20,7 +20,7 @@ import org.agrona.concurrent.NanoClock;
 final class EpochPlan {
     private static final long RETRY_MS = 1_000;
     /** Shortest time between two epochs that begin because a member has lost the log. */
-    private static final long LOSS_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long LOSS_NS = TimeUnit.SECONDS.toNanos(5);
     /** Time after which a report of a lost log is too old. */
     private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(3);
     /** Time for members that do not trust each other to begin the next epoch. */
@@ -152,7 +152,7 @@ final class EpochPlan {
                 && (clusters.appliedNs(latest()) > logLimitNs || clusters.logLength(latest()) > LOG_LENGTH_LIMIT);
     }
 
-    /** Returns whether this node leads the ledger, and another member can take part only in a new epoch; at most once a minute. */
+    /** Returns whether this node leads the ledger, and another member can take part only in a new epoch; at most once in {@link #LOSS_NS}. */
     private boolean takeLossReport() {
         final long number = latest().number();
         final long nowNs = clock.nanoTime();

@@ -12,12 +12,15 @@ import io.aeron.logbuffer.Header;
 import io.venation.ledger.Answer;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerNode;
+import io.venation.ledger.internal.MemberRecord.LogMark;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -35,6 +38,15 @@ final class LedgerService implements ClusteredService {
     private static final long OFFER_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /** Most answers that wait. The clients repeat the commands of further ones. */
+    private static final int UNSENT_LIMIT = 4_096;
+
+    private record Unsent(long sessionId, Answer answer) {}
+
+    private final Queue<Unsent> unsent = new ArrayDeque<>();
+    /** See {@link LedgerNode#mayAnswer}; after the last entry. */
+    private boolean mayAnswer;
 
     private final LedgerNode node;
     private final NodeThread thread;
@@ -66,7 +78,7 @@ final class LedgerService implements ClusteredService {
     private volatile boolean isElecting = true;
     private volatile boolean isLeader;
     private volatile Digest leader;
-    private volatile long logLength;
+    private volatile LogMark mark = LogMark.START;
     /** Only actions of {@link #thread} use this field and the next one. */
     private long appliedNs;
 
@@ -104,7 +116,12 @@ final class LedgerService implements ClusteredService {
 
     /** Returns the length of the log in bytes. Any thread. */
     long logLength() {
-        return logLength;
+        return mark.position();
+    }
+
+    /** Returns how far this service has read the log. Any thread. */
+    LogMark mark() {
+        return mark;
     }
 
     /** Notes that an election of the member begins or ends, see {@link CommitGuard}. Any thread. */
@@ -145,7 +162,7 @@ final class LedgerService implements ClusteredService {
             final int offset,
             final int length,
             final Header header) {
-        logLength = header.position();
+        mark = new LogMark(header.position(), mark.entryBytes() + length);
         if (session.responseStreamId() != answerStreamId) {
             return; // otherwise a client could let the leader receive its own answers as new commands
         }
@@ -158,9 +175,10 @@ final class LedgerService implements ClusteredService {
             }
             answers = apply(timeMs, buffer, offset, length, sender);
         }
-        for (int i = 0; isLeader && i < answers.size(); i++) {
-            send(session, answers.get(i).encode(output, 0));
+        for (int i = 0; isLeader && i < answers.size() && unsent.size() < UNSENT_LIMIT; i++) {
+            unsent.add(new Unsent(session.id(), answers.get(i)));
         }
+        sendAnswers();
         planTimer(timeMs);
         announcePlan();
     }
@@ -168,6 +186,17 @@ final class LedgerService implements ClusteredService {
     private List<Answer> apply(
             final long timeMs, final DirectBuffer buffer, final int offset, final int length, final Digest sender) {
         return call(() -> isEnded ? List.of() : node.apply(epoch, timeMs, buffer, offset, length, sender));
+    }
+
+    /** Sends the answers as soon as this member has the certified log. Its followers can be faster, and certify entries before it applies them. */
+    private void sendAnswers() {
+        while (mayAnswer && !unsent.isEmpty()) {
+            final Unsent next = unsent.remove();
+            final ClientSession session = cluster.getClientSession(next.sessionId);
+            if (session != null) {
+                send(session, next.answer.encode(output, 0));
+            }
+        }
     }
 
     /** Lets the clients connect to the next members before this epoch ends. */
@@ -205,6 +234,7 @@ final class LedgerService implements ClusteredService {
 
     @Override
     public void onTimerEvent(final long correlationId, final long timeMs) {
+        mark = new LogMark(cluster.logPosition(), mark.entryBytes());
         call(() -> {
             if (!isEnded) {
                 node.tick(epoch, timeMs);
@@ -236,6 +266,7 @@ final class LedgerService implements ClusteredService {
                 final T value = action.get();
                 neededTimerMs = node.tickMs(epoch);
                 planned = node.plannedAfter(epoch);
+                mayAnswer = isLeader && !isEnded && node.mayAnswer(epoch);
                 appliedNs += System.nanoTime() - startNs;
                 return value;
             });
@@ -247,6 +278,7 @@ final class LedgerService implements ClusteredService {
     @Override
     public void onRoleChange(final Cluster.Role role) {
         isLeader = role == Cluster.Role.LEADER;
+        unsent.clear();
     }
 
     @Override

@@ -37,6 +37,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   keys/joined        the join lines with which the node has joined; empty at a founder
  *   keys/epoch         last epoch of the ledger in which the node was a member
  *   keys/voted         id of the ledger, and the node id with which this node has voted there
+ *   keys/signed, signed   two copies of the last states of the ledger that the node has signed
  *   ledger/            logs and state of the ledger
  *   frames/            frames that the node stores for the network
  *   network            how the network began, and the id with which this node has joined it
@@ -49,7 +50,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   lock               locked by the system while the node runs
  * </pre>
  *
- * <p>A named ledger has its own {@code keys/epoch}, {@code keys/voted}, {@code ledger/}, {@code epochs}, {@code consensus} and
+ * <p>A named ledger has its own {@code keys/epoch}, {@code keys/voted}, {@code signed}, {@code ledger/}, {@code epochs}, {@code consensus} and
  * {@code evidence/}. Their names end
  * with its name and the start of its id, for example {@code ledger-paris-5f1c09a2b7e3d481/}.
  *
@@ -386,6 +387,11 @@ public final class NodeDirectory {
         new SecureRandom().nextBytes(made);
         replace(INVITATIONS, made);
         return made;
+    }
+
+    /** Returns the two copies of the record of the states that this node has signed, see {@link MemberFiles}. */
+    List<Path> signedCopies() {
+        return List.of(path.resolve("keys/signed" + suffix), path.resolve("signed" + suffix));
     }
 
     /** Returns the last epoch of the ledger in which this node was a member, or null. */

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.Aeron;
 import io.aeron.AeronCounters;
+import io.aeron.Subscription;
 import io.aeron.archive.client.AeronArchive;
 import io.aeron.cluster.ClusterTool;
 import io.aeron.cluster.ElectionState;
@@ -42,6 +43,7 @@ import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -670,8 +672,7 @@ final class ClusterLedgerTest {
         nodes.remove(third);
         third.close();
         IoUtil.delete(folder.resolve(lost).toFile(), false);
-        new NodeDirectory(folder.resolve("c"), null)
-                .joinedEpoch(new Epoch(3, 0, ids.stream().map(NodeId::digest).toList())); // an attempt that has failed
+        resetRecord("c", new Epoch(3, 0, ids.stream().map(NodeId::digest).toList())); // an attempt that has failed
         final VenationNode again = launch("c", port, null);
         put(again, "one", true); // as a client
         while (errors.isEmpty()) {
@@ -709,8 +710,7 @@ final class ClusterLedgerTest {
         first.close();
         restarted.close();
         IoUtil.delete(folder.resolve("c/ledger").toFile(), false);
-        new NodeDirectory(folder.resolve("c"), null)
-                .joinedEpoch(Epoch.ofFounder(first.id().digest()));
+        resetRecord("c", Epoch.ofFounder(first.id().digest()));
 
         final VenationNode again = launch("b", ports[0], null);
         launch("c", ports[1], null);
@@ -723,6 +723,84 @@ final class ClusterLedgerTest {
         }
         nodes.forEach(VenationNode::close);
         errors.clear();
+    }
+
+    /** Makes a node forget its signatures, and all epochs except one. */
+    private void resetRecord(final String name, final Epoch joined) throws IOException {
+        final NodeDirectory directory = new NodeDirectory(folder.resolve(name), null);
+        directory.joinedEpoch(joined);
+        Files.deleteIfExists(directory.ledger().resolve(MemberFiles.MARKER));
+        for (final Path copy : directory.signedCopies()) {
+            Files.delete(copy);
+        }
+    }
+
+    /** The damaged member and a lagging one are a majority, and start first. The third one has the only whole log. */
+    @Test
+    void shouldKeepACertifiedWriteAfterAFlippedBit() throws Exception {
+        final int[] ports = {FreePort.find(PORT_COUNT), FreePort.find(PORT_COUNT), FreePort.find(PORT_COUNT)};
+        final VenationNode first = launch("a", ports[0], null);
+        final VenationNode second = launch("b", ports[1], first.invite(DAY_MS));
+        final VenationNode behind = launch("c", ports[2], first.invite(DAY_MS));
+        first.ledger().replaceMembers(nodes.stream().map(VenationNode::id).toList());
+        awaitEpoch(behind, 2);
+        awaitEpoch(second, 2);
+        behind.close();
+        final long height = put(first, "PAID-IN-FULL", true).height();
+        nodes.forEach(VenationNode::close);
+        final Path damaged = flipBits("a/ledger/archive", "PAID-IN-FULL");
+        flipBits("a/ledger/store", "PAID-IN-FULL");
+
+        final VenationNode again = launch("a", ports[0], null);
+        launch("c", ports[2], null);
+        final CompletableFuture<Outcome> repeated = submit(again, "PAID-IN-FULL", true);
+        Turns.until(() -> errors.size() == 2);
+        assertTrue(errors.removeFirst().getMessage().contains("store: contains damaged states"));
+        assertTrue(errors.removeFirst().getMessage().startsWith(damaged + ": is damaged at byte"));
+        final VenationNode whole = launch("b", ports[1], null);
+        assertArrayEquals(CONDITION_FAILED, repeated.get().result());
+        assertTrue(repeated.get().height() > height);
+        Turns.until(() -> again.ledger().localState() != null
+                && again.ledger().localState().epoch() >= 3);
+        whole.close();
+        put(again, "needs the damaged member", true);
+    }
+
+    /** The running member still has the right state, so it can hand it over to a new log. */
+    @Test
+    void shouldBeginANewLogIfTheArchiveFindsDamage() throws Exception {
+        final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
+        put(node, "PAID-IN-FULL", true);
+        final Path damaged = flipBits("a/ledger/archive", "PAID-IN-FULL");
+        try (Aeron aeron = connectToDriver(folder.resolve("a/ledger/epoch-1-0"));
+                AeronArchive archive = AeronArchive.connect(new AeronArchive.Context()
+                        .aeron(aeron)
+                        .controlRequestChannel(IPC)
+                        .controlResponseChannel(IPC));
+                Subscription _ = archive.replay(0, 0, Long.MAX_VALUE, IPC, -7)) {
+            awaitEpoch(node, 2);
+        }
+        assertTrue(errors.removeFirst().getMessage().startsWith(damaged + ": is damaged"));
+        assertArrayEquals(
+                CONDITION_FAILED, submit(node, "PAID-IN-FULL", true).get().result());
+    }
+
+    /** Changes a text wherever the files of a directory contain it. Returns the last of these files. */
+    private Path flipBits(final String directory, final String text) throws IOException {
+        final List<Path> changed = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(folder.resolve(directory))) {
+            for (final Path file : files.filter(Files::isRegularFile).toList()) {
+                final String bytes = Files.readString(file, StandardCharsets.ISO_8859_1);
+                for (int at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1)) {
+                    try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+                        open.seek(at);
+                        open.write(text.charAt(0) ^ 1);
+                    }
+                    changed.add(file);
+                }
+            }
+        }
+        return changed.getLast();
     }
 
     /** Returns whether a node knows another one after a restart. */
@@ -754,8 +832,7 @@ final class ClusterLedgerTest {
         nodes.remove(member);
         member.close();
         IoUtil.delete(folder.resolve("a/ledger").toFile(), false);
-        new NodeDirectory(folder.resolve("a"), null)
-                .joinedEpoch(Epoch.ofFounder(member.id().digest()));
+        resetRecord("a", Epoch.ofFounder(member.id().digest()));
 
         final VenationNode again = launch("a", port, null);
         while (!last.equals(again.ledger().localState())) {
@@ -953,8 +1030,8 @@ final class ClusterLedgerTest {
             Thread.sleep(5);
         }
         third.close();
-        new NodeDirectory(folder.resolve("c"), null) // with a higher number than the other recovery
-                .joinedEpoch(new Epoch(1_999_999_999, 0, List.of(third.id().digest())));
+        // with a higher number than the other recovery
+        resetRecord("c", new Epoch(1_999_999_999, 0, List.of(third.id().digest())));
         final VenationNode survivor = launch("a", ports[0], null);
         while (!survivor.ledger().recover(List.of(survivor.id()))) {
             Thread.sleep(5);

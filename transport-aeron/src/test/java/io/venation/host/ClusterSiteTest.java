@@ -16,6 +16,7 @@ import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.FreePort;
 import io.venation.aeron.LineOptions;
 import io.venation.ledger.Epoch;
+import io.venation.ledger.internal.MemberRecord;
 import io.venation.receipt.Digest;
 import io.venation.security.DatagramKeys;
 import io.venation.security.NodeId;
@@ -218,6 +219,7 @@ final class ClusterSiteTest {
 
     /** Starts an archive, and returns the end of its first recording. */
     private long stopPosition(final Path siteDirectory) throws IOException {
+        LogCheck.run(siteDirectory, MemberRecord.first(new Digest(0, 0, 0, 0), 0, 0));
         final NodeChannels node = node(1);
         try (EmbeddedDriver driver = launch(node);
                 ClusterSite site =
