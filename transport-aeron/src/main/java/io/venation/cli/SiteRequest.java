@@ -38,6 +38,7 @@ final class SiteRequest {
     private static final int NOT_MODIFIED = 304;
     private static final int NOT_FOUND = 404;
     private static final int NOT_ALLOWED = 405;
+    private static final int PRECONDITION_FAILED = 412;
     private static final int RANGE_NOT_SATISFIABLE = 416;
     private static final int BAD_GATEWAY = 502;
 
@@ -181,8 +182,8 @@ final class SiteRequest {
             return;
         }
         final DirectoryListing listing = new DirectoryListing(reader.directory(directory.root()), directory.root());
-        final String address = "http://" + Gateway.label(site.root()) + ".localhost:"
-                + exchange.getLocalAddress().getPort() + "/";
+        final String address = "http://" + Gateway.label(site.root()) + ".localhost"
+                + RequestHost.of(exchange).portSuffix() + "/";
         final Consumer<PrintWriter> writing =
                 isJson ? listing::writeJson : out -> listing.writeHtml(site, address, names, isSource, out);
         final CRC32C checksum = new CRC32C(); // tells the forms of the same directory apart
@@ -190,11 +191,12 @@ final class SiteRequest {
                 new DataOutputStream(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
         write(writing, counter);
         final String tag = "\"" + directory.root() + "-" + Long.toHexString(checksum.getValue()) + "\"";
+        final boolean isKnown = isKnown(tag);
         headers.set("ETag", tag);
         headers.set("Content-Type", isJson ? "application/json" : "text/html; charset=utf-8");
         headers.set("Cache-Control", CHANGING); // other versions of this program list differently
         headers.add("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'");
-        if (isKnown(exchange.getRequestHeaders().getFirst("If-None-Match"), tag)) {
+        if (isKnown) {
             exchange.sendResponseHeaders(NOT_MODIFIED, -1);
         } else if (start(exchange, OK, counter.size())) {
             write(writing, exchange.getResponseBody());
@@ -217,7 +219,7 @@ final class SiteRequest {
     private void sendFile(final Digest root, final String name) throws IOException {
         final String tag = "\"" + root + "\"";
         final Headers request = exchange.getRequestHeaders();
-        if (isKnown(request.getFirst("If-None-Match"), tag)) {
+        if (isKnown(tag)) {
             setCaching(tag);
             exchange.sendResponseHeaders(NOT_MODIFIED, -1);
             return;
@@ -225,9 +227,7 @@ final class SiteRequest {
         final ObjectReader file = reader.file(root);
         final String byName = ContentType.of(name);
         final String type = byName == null ? ContentType.of(sample(file)) : byName;
-        final String condition = request.getFirst("If-Range");
-        final boolean canBePart =
-                exchange.getRequestMethod().equals("GET") && (condition == null || condition.equals(tag));
+        final boolean canBePart = exchange.getRequestMethod().equals("GET") && Preconditions.allowsRange(request, tag);
         final ByteRange part = canBePart ? ByteRange.parse(request.getFirst("Range"), file.length()) : null;
         if (part != null && part.end() <= part.start()) {
             headers.set("Content-Range", "bytes */" + file.length());
@@ -262,12 +262,18 @@ final class SiteRequest {
         headers.set("Cache-Control", site.isFixed() ? UNCHANGING : CHANGING);
     }
 
-    /** Returns whether the client has a copy, according to the header {@code If-None-Match}. */
-    private static boolean isKnown(final String tags, final String tag) {
-        return tags != null
-                && Arrays.stream(tags.split(","))
-                        .map(known -> known.strip().replaceFirst("^W/", ""))
-                        .anyMatch(known -> known.equals("*") || known.equals(tag));
+    /**
+     * Returns whether the client has a copy of this version.
+     *
+     * @throws ShortAnswer if the client requires another version.
+     */
+    private boolean isKnown(final String tag) {
+        return switch (Preconditions.of(exchange.getRequestHeaders(), tag)) {
+            case MET -> false;
+            case NOT_MODIFIED -> true;
+            case FAILED ->
+                throw new ShortAnswer(PRECONDITION_FAILED, "the content has changed. Download it again from its start");
+        };
     }
 
     private static byte[] sample(final ObjectReader file) throws IOException {

@@ -19,7 +19,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
@@ -37,9 +36,12 @@ public final class StatusPage implements AutoCloseable {
     static final int DEFAULT_PORT = 40_980;
 
     private static final int OK = 200;
+    private static final int NOT_MODIFIED = 304;
+    private static final int BAD_REQUEST = 400;
     private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
     private static final int NOT_ALLOWED = 405;
+    private static final int PRECONDITION_FAILED = 412;
     private static final int UNAVAILABLE = 503;
     private static final String TEXT = "text/plain; charset=utf-8";
 
@@ -170,13 +172,13 @@ public final class StatusPage implements AutoCloseable {
     }
 
     private void answerLocal(final HttpExchange exchange) throws IOException {
-        final String header = exchange.getRequestHeaders().getFirst("Host");
-        final String host = header == null ? "" : header.toLowerCase(Locale.ROOT);
-        final String siteSuffix = ".localhost:" + port;
+        final RequestHost host = RequestHost.of(exchange);
         final Gateway gateway = content.gateway();
-        if (gateway != null && host.endsWith(siteSuffix)) {
-            gateway.answerHost(exchange, host.substring(0, host.length() - siteSuffix.length()));
-        } else if (!host.equals("127.0.0.1:" + port) && !host.equals("localhost:" + port)) {
+        if (host == null) {
+            send(exchange, BAD_REQUEST, "the request needs one valid Host header");
+        } else if (gateway != null && host.siteLabel() != null) {
+            gateway.answerHost(exchange, host.siteLabel());
+        } else if (!host.isLoopback()) {
             send(exchange, FORBIDDEN, "open " + address());
         } else if (gateway == null || !gateway.answerPath(exchange)) {
             answer(exchange, true);
@@ -186,15 +188,16 @@ public final class StatusPage implements AutoCloseable {
     private void answer(final HttpExchange exchange, final boolean isLocal) throws IOException {
         final String path = exchange.getRequestURI().getPath();
         try {
-            if (!exchange.getRequestMethod().equals("GET")) {
-                send(exchange, NOT_ALLOWED, "this page only answers GET");
+            if (!List.of("GET", "HEAD").contains(exchange.getRequestMethod())) {
+                exchange.getResponseHeaders().set("Allow", "GET, HEAD");
+                send(exchange, NOT_ALLOWED, "this page only answers GET and HEAD");
             } else if ("/metrics".equals(path)) {
                 sendMetrics(exchange);
             } else if (isLocal && "/status".equals(path)) {
-                send(exchange, OK, "application/json; charset=utf-8", status().getBytes(UTF_8));
+                sendContent(exchange, "application/json; charset=utf-8", status().getBytes(UTF_8));
             } else if (isLocal && "/".equals(path)) {
                 try (InputStream page = StatusPage.class.getResourceAsStream("status.html")) {
-                    send(exchange, OK, "text/html; charset=utf-8", page.readAllBytes());
+                    sendContent(exchange, "text/html; charset=utf-8", page.readAllBytes());
                 }
             } else {
                 send(
@@ -215,12 +218,26 @@ public final class StatusPage implements AutoCloseable {
                         : PrometheusTextFormatWriter.create();
         final ByteArrayOutputStream text = new ByteArrayOutputStream();
         writer.write(text, new PrometheusMetrics(metrics).collect());
-        send(exchange, OK, writer.getContentType(), text.toByteArray());
+        sendContent(exchange, writer.getContentType(), text.toByteArray());
     }
 
     private String status() {
         return StatusJson.of(
                 content.command(), metrics.read(), content.details().get());
+    }
+
+    private static void sendContent(final HttpExchange exchange, final String type, final byte[] bytes)
+            throws IOException {
+        switch (Preconditions.of(exchange.getRequestHeaders(), "")) {
+            case MET -> send(exchange, OK, type, bytes);
+            case FAILED -> send(exchange, PRECONDITION_FAILED, "this page has no ETag. Omit If-Match");
+            case NOT_MODIFIED -> {
+                try (exchange) {
+                    exchange.getResponseHeaders().set("Cache-Control", "no-store");
+                    exchange.sendResponseHeaders(NOT_MODIFIED, -1);
+                }
+            }
+        }
     }
 
     private static void send(final HttpExchange exchange, final int code, final String text) throws IOException {

@@ -514,13 +514,70 @@ final class GatewayTest {
         assertEquals("GET, HEAD", post.header("Allow"));
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "200 | If-Match: TAG",
+                "200 | If-Match: *",
+                "200 | If-Match: \"a,b\", TAG",
+                "200 | If-Match: \"old\";If-Match: TAG",
+                "412 | If-Match: W/TAG",
+                "412 | If-Match: \"a,*,b\"",
+                "412 | If-Match: \"old\";Range: bytes=1-",
+                "412 | If-Match: \"old\";If-None-Match: TAG",
+                "304 | If-Match: TAG;If-None-Match: W/TAG",
+                "304 | If-None-Match: \"old\";If-None-Match: TAG",
+                "200 | If-None-Match: \"a,*,b\"",
+                "200 | If-Range: W/TAG;Range: bytes=1-",
+                "200 | If-Unmodified-Since: Sat, 01 Jan 2000 00:00:00 GMT"
+            })
+    void shouldEvaluatePreconditions(final int status, final String lines) throws IOException {
+        for (final String target : List.of("/a.css", "/docs/")) {
+            final String[] headers =
+                    lines.replace("TAG", get("my-site", target).header("ETag")).split(";");
+            assertStatus(status, get("my-site", target, headers));
+            assertStatus(status, request("HEAD", "my-site.localhost:" + port, target, headers));
+            assertStatus(404, get("my-site", "/other", headers));
+        }
+    }
+
+    @Test
+    void shouldAnswerHeadAndPreconditionsForTheStatus() throws IOException {
+        for (final String target : List.of("/", "/status", "/metrics")) {
+            final Response head = request("HEAD", "localhost", target);
+            assertStatus(200, head);
+            assertEquals("", head.text());
+            assertEquals(request("GET", "localhost", target).header("Content-Type"), head.header("Content-Type"));
+            assertStatus(412, request("GET", "localhost", target, "If-Match: \"old\""));
+            assertStatus(304, request("GET", "localhost", target, "If-None-Match: *"));
+            assertEquals("GET, HEAD", request("DELETE", "localhost", target).header("Allow"));
+        }
+    }
+
+    @Test
+    void shouldAcceptLocalHostsWithAnyPort() throws IOException {
+        for (final String end : List.of("", ":", ":8080")) {
+            for (final String host : List.of("127.0.0.1", "LocalHost", "[::1]", "my-site.localhost")) {
+                assertStatus(200, request("GET", host + end, "/"));
+            }
+            assertTrue(request("GET", "my-site.localhost" + end, "/docs/")
+                    .text()
+                    .contains(Gateway.label(root) + ".localhost" + end + "/"));
+        }
+        for (final String host : List.of("", "localhost:x", "a@localhost", "::1")) {
+            assertStatus(400, request("GET", host, "/"));
+        }
+        assertStatus(400, request("GET", "localhost", "/", "Host: example.com"));
+    }
+
     @Test
     void shouldSeparateSitesFromTheStatus() throws IOException {
         final String own = "127.0.0.1:" + port;
         assertTrue(request("GET", own, "/status").text().contains("\"network\""));
         assertTrue(request("GET", "localhost:" + port, "/").text().contains("<title>Venation<"));
         assertStatus(404, get("my-site", "/status"));
-        for (final String host : List.of("example.com", "my-site.localhost", "my-site.localhost.example.com:" + port)) {
+        for (final String host : List.of("example.com", "notlocalhost", "my-site.localhost.example.com:" + port)) {
             assertStatus(403, request("GET", host, "/"));
             assertStatus(403, request("GET", host, "/" + root + "/"));
         }
