@@ -114,8 +114,7 @@ final class LinkSinkCommand extends StorageCommand {
                                     directory, name, restarts, deduplicates, keep.retention(), console()::error)),
                     driver.newIdleStrategy(),
                     console(),
-                    "copying " + address.host() + ":" + address.port() + " to " + directory + " until interrupted"
-                            + page.greeting());
+                    "copying " + address.text() + " to " + directory + " until interrupted" + page.greeting());
         } catch (final AeronException e) {
             throw new CommandFailure(e.getMessage(), e);
         }

@@ -70,8 +70,8 @@ final class LinkSourceCommand extends StorageCommand {
                                     directory, keep.retention(), mtu.bytes(), driver::lineStatus, console()::error)),
                     driver.newIdleStrategy(),
                     console(),
-                    "sending " + directory + " from " + listen.host() + ":" + listen.port()
-                            + NetworkOption.trusted("to", keys) + " until interrupted" + page.greeting());
+                    "sending " + directory + " from " + listen.text() + NetworkOption.trusted("to", keys)
+                            + " until interrupted" + page.greeting());
         } catch (final AeronException e) {
             throw new CommandFailure(e.getMessage(), e);
         }

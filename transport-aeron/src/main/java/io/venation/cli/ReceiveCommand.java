@@ -162,8 +162,8 @@ public final class ReceiveCommand implements VenationCommand {
                             new VerifyPool(1)),
                     driver.newIdleStrategy(),
                     console,
-                    "receiving at " + listen.host() + ":" + listen.port() + NetworkOption.trusted("from", keys)
-                            + " until interrupted" + page.greeting());
+                    "receiving at " + listen.text() + NetworkOption.trusted("from", keys) + " until interrupted"
+                            + page.greeting());
         } catch (final SessionException | FileTreeException | AeronException e) {
             throw new CommandFailure(e.getMessage(), e);
         }

@@ -99,8 +99,8 @@ final class StoreServeCommand extends SingleStoreCommand {
                             SessionContext.of(driver.aeron(), kernels(), nodes).counted(), endpoint, options),
                     driver.newIdleStrategy(),
                     console(),
-                    "serving " + directory() + " at " + listen.host() + ":" + listen.port()
-                            + NetworkOption.trusted("to", keys) + " until interrupted" + page.greeting());
+                    "serving " + directory() + " at " + listen.text() + NetworkOption.trusted("to", keys)
+                            + " until interrupted" + page.greeting());
         } catch (final AeronException e) {
             throw new CommandFailure(e.getMessage(), e);
         }

@@ -142,7 +142,7 @@ final class ServerSession extends Session {
         try {
             return SessionEndpoint.framesTo(image.sourceIdentity(), port, mtu());
         } catch (final IOException e) {
-            throw new SessionException(image.sourceIdentity() + ": unknown host", e);
+            throw new SessionException(address() + ": unknown host", e);
         }
     }
 
@@ -168,7 +168,7 @@ final class ServerSession extends Session {
 
     @Override
     public String address() {
-        return image.sourceIdentity();
+        return SessionEndpoint.printable(image.sourceIdentity());
     }
 
     @Override

@@ -180,13 +180,20 @@ public record SessionEndpoint(
     private static boolean isIpc(final String sourceIdentity, final String name, final int port) {
         final boolean ipc = isIpc(sourceIdentity);
         if (ipc != (port == 0)) {
-            throw new SessionException(name + "=" + port + ": does not fit a client at " + sourceIdentity);
+            throw new SessionException(name + "=" + port + ": does not fit a client at " + printable(sourceIdentity));
         }
         return ipc;
     }
 
     static boolean isIpc(final String channel) {
         return channel.startsWith(CommonContext.IPC_CHANNEL);
+    }
+
+    /** Returns the source of an image, with brackets around an IPv6 address. */
+    static String printable(final String sourceIdentity) {
+        return isIpc(sourceIdentity)
+                ? sourceIdentity
+                : bracketed(host(sourceIdentity)) + sourceIdentity.substring(sourceIdentity.lastIndexOf(':'));
     }
 
     private static String host(final String sourceIdentity) {

@@ -338,6 +338,7 @@ final class SendReceiveProcessTest {
             final CommandRun sent = CommandRun.of("send", source.toString(), "--to", "[::1]:" + port);
             assertEquals(0, sent.exitCode(), sent::toString);
             TreeComparison.assertSame(source, target.resolve("source"), "IPv6");
+            assertTrue(receive.err().contains("receiving at [::1]:" + port), receive.err());
             receive.interrupt();
         }
     }

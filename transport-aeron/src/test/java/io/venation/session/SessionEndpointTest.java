@@ -17,6 +17,14 @@ final class SessionEndpointTest {
     }
 
     @Test
+    void shouldPrintIpv6SourcesWithBrackets() {
+        assertEquals("[0:0:0:0:0:0:0:1]:7", SessionEndpoint.printable("0:0:0:0:0:0:0:1:7"));
+        assertEquals("[::1]:7", SessionEndpoint.printable("[::1]:7"));
+        assertEquals("127.0.0.1:7", SessionEndpoint.printable("127.0.0.1:7"));
+        assertEquals("aeron:ipc", SessionEndpoint.printable("aeron:ipc"));
+    }
+
+    @Test
     void shouldReadTheTermLengthOfLines() throws IOException {
         final ChannelUri line = ChannelUri.parse(SessionEndpoint.framesTo("10.0.0.1:1", 1, 1_440));
         assertEquals(32 << 20, SystemUtil.parseSize("term", line.get(CommonContext.TERM_LENGTH_PARAM_NAME)));
