@@ -115,6 +115,6 @@ final class TestLauncher {
     private static String exec(final Path script, final List<String> command) {
         final List<String> words = new ArrayList<>(command);
         words.add(1, "-Duser.home=" + script.getParent());
-        return "exec '" + String.join("' '", words) + "' \"$@\"\n";
+        return "HOME='" + script.getParent() + "' exec '" + String.join("' '", words) + "' \"$@\"\n";
     }
 }

@@ -12,6 +12,7 @@ import io.venation.seal.ResultCode;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
 import io.venation.store.StoreLock;
+import io.venation.store.internal.SystemError;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -49,9 +50,6 @@ public final class FrameJournal implements AutoCloseable {
 
     private static final int LOCK_ATTEMPTS = 40;
     private static final long LOCK_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(25);
-
-    private static final String NO_SPACE = "No space left on device";
-    private static final String NO_QUOTA = "Disk quota exceeded";
 
     private final Path directory;
     private final StoreFiles files;
@@ -135,7 +133,7 @@ public final class FrameJournal implements AutoCloseable {
             final boolean isCopy,
             final StoreFiles files)
             throws IOException {
-        JournalDirectory.prepare(directory);
+        JournalDirectory.prepare(directory, files);
         final FrameJournal journal = new FrameJournal(directory, kernels, clock, files);
         try {
             JournalDirectory.requireNoJournal(
@@ -297,7 +295,7 @@ public final class FrameJournal implements AutoCloseable {
                 done += appendRun(address + done * stride, stride, count - done);
             }
         } catch (final IOException e) {
-            return isFull(e) ? ResultCode.DISK_FULL : ResultCode.DISK_FAILED;
+            return SystemError.isDiskFull(e) ? ResultCode.DISK_FULL : ResultCode.DISK_FAILED;
         }
         return chain.length();
     }
@@ -364,12 +362,6 @@ public final class FrameJournal implements AutoCloseable {
             channel.close();
             channel = null;
         }
-    }
-
-    /** Returns whether the operation can succeed when the disk has space. */
-    private static boolean isFull(final IOException e) {
-        return e.getMessage() != null
-                && (e.getMessage().contains(NO_SPACE) || e.getMessage().contains(NO_QUOTA));
     }
 
     /**

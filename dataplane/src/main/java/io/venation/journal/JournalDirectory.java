@@ -1,7 +1,9 @@
 package io.venation.journal;
 
 import io.venation.store.StoreException;
+import io.venation.store.StoreFiles;
 import io.venation.store.StoreLock;
+import io.venation.store.internal.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -63,11 +65,12 @@ public final class JournalDirectory {
         }
     }
 
-    /** Creates the directory for a new journal if it does not exist. Throws if it contains a journal or other files. */
-    static void prepare(final Path directory) throws IOException {
+    /** Makes the directory of a new journal private and durable. Throws if it contains a journal or other files. */
+    static void prepare(final Path directory, final StoreFiles files) throws IOException {
         requireNoJournal(directory);
         try {
-            Files.createDirectories(directory);
+            PrivateFiles.claim(directory, files);
+            StoreLock.createPrivate(directory);
         } catch (final FileAlreadyExistsException e) {
             throw new StoreException(Path.of(e.getFile()), "is not a directory. Choose another one for the journal");
         }

@@ -1,6 +1,7 @@
 package io.venation.store;
 
 import io.venation.frame.OffHeap;
+import io.venation.store.internal.SystemError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -99,7 +100,7 @@ final class FrameWriter {
      * the remedy.
      */
     private IOException withRemedy(final IOException e) {
-        final String remedy = "No space left on device".equals(e.getMessage())
+        final String remedy = SystemError.isDiskFull(e)
                 ? ". Free room: venation store rm ROOT, then venation store sweep, both with --store " + directory
                 : "";
         return new IOException(directory + ": " + e.getMessage() + remedy, e);

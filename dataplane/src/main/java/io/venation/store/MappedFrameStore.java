@@ -112,7 +112,7 @@ public final class MappedFrameStore implements LocalStore {
             throws IOException {
         Objects.requireNonNull(listener, "listener");
         prepare();
-        StoreDirectory.prepare(directory);
+        StoreDirectory.prepare(directory, files);
         final StoreLock lock = StoreLock.take(directory);
         try {
             final Recovery recovery = new Recovery(directory, options, kernels, files, listener, true);

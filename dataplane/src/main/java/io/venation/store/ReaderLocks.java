@@ -1,5 +1,6 @@
 package io.venation.store;
 
+import io.venation.store.internal.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -41,7 +42,7 @@ final class ReaderLocks implements AutoCloseable {
         final Path path = directory.resolve(NAME);
         synchronized (OPEN) {
             try {
-                Files.createFile(path);
+                Files.createFile(path, PrivateFiles.modeOfNew(path));
             } catch (final FileAlreadyExistsException _) {
                 // use it
             }

@@ -1,5 +1,6 @@
 package io.venation.store;
 
+import io.venation.store.internal.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -22,19 +23,23 @@ final class StoreDirectory {
     private StoreDirectory() {}
 
     /**
-     * Creates the directory for a store if it does not exist.
+     * Makes the directory of a new store private and durable. An existing store does not change.
      *
      * @throws StoreException if the directory contains files but no store.
      */
-    static void prepare(final Path directory) throws IOException {
+    static void prepare(final Path directory, final StoreFiles files) throws IOException {
+        if (Files.isDirectory(directory)) {
+            if (header(directory).isPresent()) {
+                return;
+            }
+            requireEmpty(directory);
+        }
         try {
-            Files.createDirectories(directory);
+            PrivateFiles.claim(directory, files);
         } catch (final FileAlreadyExistsException e) {
             throw new StoreException(Path.of(e.getFile()), "is not a directory. Choose another one for the store");
         }
-        if (header(directory).isEmpty()) {
-            requireEmpty(directory);
-        }
+        StoreLock.createPrivate(directory);
     }
 
     /**

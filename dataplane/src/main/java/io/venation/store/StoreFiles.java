@@ -1,5 +1,6 @@
 package io.venation.store;
 
+import io.venation.store.internal.PrivateFiles;
 import java.io.IOException;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Method;
@@ -13,6 +14,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Arrays;
+import java.util.Set;
 
 /**
  * Opens, reads, writes and replaces the files of stores and journals. All forces to disk go through this class. Any
@@ -39,7 +42,7 @@ public class StoreFiles {
     /**
      * Opens a file so that an interrupt of a thread that uses it does not close it for all other threads. This needs
      * {@code --add-opens java.base/sun.nio.ch}. The reason is that an agent's thread is interrupted when the agent is
-     * closed.
+     * closed. A new file gets no more permissions than the lock file of its directory.
      *
      * @param path    the file.
      * @param options as for {@link FileChannel#open}.
@@ -47,7 +50,11 @@ public class StoreFiles {
      * @throws IOException if it cannot be opened.
      */
     public static FileChannel open(final Path path, final OpenOption... options) throws IOException {
-        final FileChannel channel = FileChannel.open(path, options);
+        final Set<OpenOption> all = Set.copyOf(Arrays.asList(options));
+        final FileChannel channel =
+                all.contains(StandardOpenOption.CREATE) || all.contains(StandardOpenOption.CREATE_NEW)
+                        ? FileChannel.open(path, all, PrivateFiles.modeOfNew(path))
+                        : FileChannel.open(path, all);
         if (SET_UNINTERRUPTIBLE != null) {
             try {
                 SET_UNINTERRUPTIBLE.invoke(channel);

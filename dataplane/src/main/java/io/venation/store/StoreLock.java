@@ -1,5 +1,6 @@
 package io.venation.store;
 
+import io.venation.store.internal.PrivateFiles;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
@@ -8,6 +9,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
@@ -46,6 +50,25 @@ public final class StoreLock implements AutoCloseable {
     private StoreLock(final Path directory, final FileChannel channel) {
         this.directory = directory;
         this.channel = channel;
+    }
+
+    /**
+     * Creates the lock file of a new store or journal, so that only its owner can read this file and all later ones.
+     *
+     * @param directory that has no data yet.
+     * @throws IOException if the file cannot be created, or belongs to another user.
+     */
+    public static void createPrivate(final Path directory) throws IOException {
+        final Path path = directory.resolve(NAME);
+        synchronized (HELD) {
+            try {
+                Files.createFile(path, PrivateFiles.FILE);
+            } catch (final FileAlreadyExistsException _) { // from an interrupted or a concurrent creation
+                if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+                    Files.setPosixFilePermissions(path, PrivateFiles.FILE.value());
+                }
+            }
+        }
     }
 
     /**

@@ -7,6 +7,7 @@ import io.venation.hashing.FrameKernels;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
+import io.venation.store.internal.SystemError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
@@ -114,8 +115,7 @@ public final class StoreReader implements LocalView, FollowedStore, AutoCloseabl
 
     /** Rethrows an exception unless its reason is that this user cannot write to the directory. */
     private static void requireReadOnly(final FileSystemException e) throws FileSystemException {
-        final boolean isReadOnly = e.getReason() != null && e.getReason().contains("Read-only");
-        if (!isReadOnly && !(e instanceof AccessDeniedException)) {
+        if (!(e instanceof AccessDeniedException) && !SystemError.READ_ONLY.isCauseOf(e)) {
             throw e;
         }
     }

@@ -14,6 +14,7 @@ import io.venation.frame.SealedFrameLayout;
 import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
 import io.venation.seal.ResultCode;
+import io.venation.store.ForcedDirectories;
 import io.venation.store.PowerLoss;
 import io.venation.store.SmallDisk;
 import io.venation.store.StoreException;
@@ -67,6 +68,13 @@ class FrameJournalTest {
 
     private FrameJournal open(final boolean isCopy) throws IOException {
         return FrameJournal.open(directory(), frames.kernels, SystemEpochClock.INSTANCE, isCopy);
+    }
+
+    @Test
+    void shouldForceTheParentOfANewJournal() throws IOException {
+        final ForcedDirectories forced = new ForcedDirectories();
+        create(forced).close();
+        assertTrue(forced.include(directory().toRealPath().getParent()));
     }
 
     @Test

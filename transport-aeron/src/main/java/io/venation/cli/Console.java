@@ -3,6 +3,7 @@ package io.venation.cli;
 import io.venation.frame.PrintableText;
 import io.venation.receipt.Digest;
 import io.venation.snapshot.Snapshots;
+import io.venation.store.internal.SystemError;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -113,7 +114,7 @@ public final class Console {
                 out.write(bytes);
             }
         } catch (final IOException e) {
-            if ("Broken pipe".equals(e.getMessage())) {
+            if (SystemError.BROKEN_PIPE.isCauseOf(e)) {
                 throw new BrokenPipe(e);
             }
             throw new CommandFailure("standard output: " + e.getMessage(), e);

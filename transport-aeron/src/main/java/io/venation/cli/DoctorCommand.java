@@ -1,6 +1,7 @@
 package io.venation.cli;
 
 import io.venation.hashing.Kernels;
+import io.venation.host.NodeDirectory;
 import io.venation.nativehash.ProcessDirectory;
 import io.venation.tuning.DiskCheck;
 import io.venation.tuning.Finding;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Spec;
             " 0:no problem",
             " 1:a check could not run",
             " 2:invalid command line",
-            " 3:warnings: Venation works, but more slowly",
+            " 3:warnings: Venation works, but more slowly, or other users can read its data",
             " 4:errors: commands can fail, or data is not durable"
         },
         footer = {"", "Examples:", "  venation doctor --dir /srv/orders", "  venation doctor --script >fix.sh"})
@@ -47,7 +48,8 @@ public final class DoctorCommand implements VenationCommand {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Measure the disk of this directory, for example that of a store (default: the current one).")
+            description =
+                    "Check the disk and the mode of this directory, for example that of a store (default: the current one).")
     private Path directory;
 
     @Option(names = "--json", description = "Print one JSON array instead of text.")
@@ -67,6 +69,7 @@ public final class DoctorCommand implements VenationCommand {
         final List<Finding> findings = new ArrayList<>(HostChecks.run());
         Kernels.report().forEach(line -> findings.add(kernel(line)));
         findings.add(leftovers(List.of(Path.of("/dev/shm"), Path.of(System.getProperty("java.io.tmpdir")))));
+        findings.addAll(PrivacyCheck.run(dataDirectories()));
         Interruption.defer(); // until the check has deleted its file
         findings.add(disk());
         final Console console = Console.of(spec);
@@ -147,6 +150,15 @@ public final class DoctorCommand implements VenationCommand {
         }
     }
 
+    private List<Path> dataDirectories() {
+        if (directory != null) {
+            return List.of(directory);
+        }
+        final List<Path> defaults = new ArrayList<>(List.of(Path.of(""), NodeDirectory.defaultPath()));
+        DefaultStore.directory().ifPresent(defaults::add);
+        return defaults;
+    }
+
     private Finding disk() {
         final Path place = directory == null ? Path.of("").toAbsolutePath() : directory;
         try {
@@ -184,8 +196,8 @@ public final class DoctorCommand implements VenationCommand {
 
     /** {@link Console#line} escapes line ends, so no path can end a comment. */
     static List<String> script(final List<Finding> findings) {
-        final List<String> lines = new ArrayList<>(
-                List.of("#!/bin/sh", "# Read this script before you run it. The settings last until the next boot."));
+        final List<String> lines = new ArrayList<>(List.of(
+                "#!/bin/sh", "# Read this script before you run it. Kernel settings last until the next boot."));
         for (final Finding finding : findings) {
             if (finding.severity() != Severity.OK) {
                 lines.addAll(List.of("", "# " + finding.check() + ": " + finding.evidence(), "# " + finding.advice()));

@@ -1,5 +1,6 @@
 package io.venation.cli;
 
+import io.venation.store.internal.SystemError;
 import java.io.IOException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -52,7 +53,7 @@ final class LinePrinter implements AutoCloseable {
                     lostCount.addAndGet(-lost);
                 }
             } catch (final RuntimeException e) {
-                if (e.getCause() instanceof IOException cause && !"Broken pipe".equals(cause.getMessage())) {
+                if (e.getCause() instanceof IOException cause && !SystemError.BROKEN_PIPE.isCauseOf(cause)) {
                     lostCount.incrementAndGet(); // for example, the disk is full
                 } else {
                     failure = e;

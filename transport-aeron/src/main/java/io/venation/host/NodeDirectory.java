@@ -9,6 +9,8 @@ import io.venation.receipt.ReceiptLayout;
 import io.venation.security.KeyDirectory;
 import io.venation.security.TrustedNode;
 import io.venation.store.StoreFiles;
+import io.venation.store.internal.PrivateFiles;
+import io.venation.tuning.internal.UserDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -17,19 +19,17 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Contains everything of a node that must survive a restart. Only its owner can read the secrets.
+ * Contains everything of a node that must survive a restart. Only its owner can read a new one.
  *
  * <pre>
  *   keys/              the key of the node and the trusted nodes, see {@link KeyDirectory}
@@ -68,15 +68,12 @@ public final class NodeDirectory {
     private static final String EVIDENCE = "evidence";
     private static final String ADDRESS = "address";
     private static final String ENTRY = "entry";
-    private static final String LOCK = "lock";
+    private static final String LOCK = PrivateFiles.LOCK;
     private static final int KEY_LENGTH = 32;
     /** Digits of the id of a ledger in the names of its files. */
     private static final int ID_LENGTH = 16;
     /** Bytes before a state or a change: its length and its hash. */
     static final int RECORD_HEADER_LENGTH = Integer.BYTES + ReceiptLayout.DIGEST_LENGTH;
-
-    private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     /** Directories of the nodes in this process. */
     private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
@@ -136,14 +133,11 @@ public final class NodeDirectory {
     /**
      * Returns the directory that commands use by default.
      *
-     * @return {@code venation/node} in {@code $XDG_DATA_HOME}, or in {@code ~/.local/share} if that is not set.
+     * @return {@code venation/node} in {@code $XDG_DATA_HOME}, or in {@code $HOME/.local/share} if that is not set.
+     *     A node that exists only below {@code user.home} is used there.
      */
     public static Path defaultPath() {
-        final String data = System.getenv("XDG_DATA_HOME");
-        final Path base = data != null && data.startsWith("/")
-                ? Path.of(data)
-                : Path.of(System.getProperty("user.home"), ".local/share");
-        return base.resolve("venation/node");
+        return UserDirectory.DATA.find("venation/node", "keys/key.p12");
     }
 
     /**
@@ -201,7 +195,7 @@ public final class NodeDirectory {
      * @throws IOException if another process has it, or the directory cannot be made.
      */
     AutoCloseable lock() throws IOException {
-        Files.createDirectories(path, OWNER_ONLY);
+        prepare();
         final Path directory = path.toRealPath();
         if (!LOCKED.add(directory)) { // the system's lock ends when this process closes any channel of the file
             throw isRunning();
@@ -220,9 +214,27 @@ public final class NodeDirectory {
         }
     }
 
+    /** Makes the directory of a new node durable, and private unless it contains other files than the keys. */
+    private void prepare() throws IOException {
+        if (Files.exists(path.resolve(LOCK))) {
+            return;
+        }
+        if (Files.isDirectory(path) && isUnused()) {
+            PrivateFiles.claim(path, StoreFiles.PLAIN);
+        } else {
+            PrivateFiles.createDirectories(path);
+        }
+    }
+
+    private boolean isUnused() throws IOException {
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.allMatch(entry -> entry.equals(keysIn(path)) || entry.endsWith("lost+found"));
+        }
+    }
+
     private FileChannel lockFile() throws IOException {
-        final FileChannel channel =
-                FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        final FileChannel channel = FileChannel.open(
+                path.resolve(LOCK), Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), PrivateFiles.FILE);
         try {
             if (channel.tryLock() != null) {
                 return channel;
@@ -361,7 +373,7 @@ public final class NodeDirectory {
      * @throws IOException if the directory cannot be written.
      */
     public void address(final String address) throws IOException {
-        Files.createDirectories(path, OWNER_ONLY);
+        prepare();
         replace(ADDRESS, (address + "\n").getBytes(StandardCharsets.US_ASCII));
     }
 

@@ -4,6 +4,7 @@ import io.venation.consensus.Evidence;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
 import io.venation.store.StoreFiles;
+import io.venation.store.internal.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
@@ -64,7 +65,7 @@ final class ProvenLies {
         final NodeId liar = NodeId.of(evidence.liar());
         final Path file = directory.resolve(liar + SUFFIX);
         try {
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectories(directory);
             StoreFiles.PLAIN.replace(file, ByteBuffer.wrap(evidence.toBytes()));
             errors.onError(new IOException("node " + liar + " has lied: " + put(evidence, file)));
         } catch (final IOException e) {

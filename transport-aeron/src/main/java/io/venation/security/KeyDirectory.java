@@ -3,6 +3,8 @@ package io.venation.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.store.StoreFiles;
+import io.venation.store.internal.PrivateFiles;
+import io.venation.tuning.internal.UserDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -14,7 +16,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashSet;
@@ -43,11 +44,9 @@ public final class KeyDirectory {
     public static final String TRUSTED = "trusted";
 
     private static final String REFUSED = "refused";
-    private static final String LOCK = "lock";
+    private static final String LOCK = PrivateFiles.LOCK;
 
-    private static final String DIRECTORY_MODE = "rwx------";
-    private static final String FILE_MODE = "rw-------";
-    private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString(DIRECTORY_MODE);
+    private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString("rwx------");
 
     /** The file {@link #TRUSTED} as it was last read. Each listener and each client reads it once a second. */
     private record Listed(String text, TrustedNodes nodes) {}
@@ -77,14 +76,11 @@ public final class KeyDirectory {
     /**
      * Returns the directory that commands use by default.
      *
-     * @return {@code venation/keys} in {@code $XDG_CONFIG_HOME}, or in {@code ~/.config} if that is not set.
+     * @return {@code venation/keys} in {@code $XDG_CONFIG_HOME}, or in {@code $HOME/.config} if that is not set.
+     *     A key that exists only below {@code user.home} is used there.
      */
     public static Path defaultPath() {
-        final String config = System.getenv("XDG_CONFIG_HOME");
-        final Path base = config != null && config.startsWith("/")
-                ? Path.of(config)
-                : Path.of(System.getProperty("user.home"), ".config");
-        return base.resolve("venation/keys");
+        return UserDirectory.CONFIG.find("venation/keys", KEY);
     }
 
     /** Returns the path of the directory. */
@@ -356,11 +352,15 @@ public final class KeyDirectory {
     }
 
     private <T> T locked(final Change<T> change) throws IOException {
-        Files.createDirectories(path, mode(DIRECTORY_MODE));
+        if (!Files.exists(path.resolve(KEY))) {
+            PrivateFiles.createDirectories(path);
+        }
         requirePrivate(path);
         synchronized (KeyDirectory.class) { // the system's lock excludes other processes, but not other threads
             try (FileChannel channel = FileChannel.open(
-                    path.resolve(LOCK), Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), mode(FILE_MODE))) {
+                    path.resolve(LOCK),
+                    Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+                    PrivateFiles.FILE)) {
                 channel.lock(); // until the channel is closed
                 return change.run();
             }
@@ -377,7 +377,7 @@ public final class KeyDirectory {
         final Path temporary = path.resolve(name + ".new");
         Files.deleteIfExists(temporary); // a killed process may have left it
         try (FileChannel channel = FileChannel.open(
-                temporary, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode(FILE_MODE))) {
+                temporary, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), PrivateFiles.FILE)) {
             StoreFiles.write(channel, ByteBuffer.wrap(contents), 0);
             StoreFiles.PLAIN.force(temporary, channel);
         } catch (final IOException e) {
@@ -407,10 +407,6 @@ public final class KeyDirectory {
             throw new IOException(file + ": other users can access it. If none of them has copied the key: chmod "
                     + (Files.isDirectory(file) ? "700 " : "600 ") + file);
         }
-    }
-
-    private static FileAttribute<?> mode(final String mode) {
-        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode));
     }
 
     /** Returns the path, not the password. */

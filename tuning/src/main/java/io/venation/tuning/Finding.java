@@ -14,7 +14,7 @@ public record Finding(String check, Severity severity, String evidence, String a
     public enum Severity {
         /** Nothing is to be done. */
         OK,
-        /** Venation works, but more slowly or with more memory. */
+        /** Venation works, but more slowly, with more memory or with less privacy. */
         WARN,
         /** Commands can fail, or data is not durable. */
         ERROR
@@ -25,7 +25,7 @@ public record Finding(String check, Severity severity, String evidence, String a
         return new Finding(check, Severity.OK, evidence, null, null);
     }
 
-    /** Returns a finding that costs speed or memory. The command may be null. */
+    /** Returns a finding that costs speed, memory or privacy. The command may be null. */
     public static Finding warning(
             final String check, final String evidence, final String advice, final String command) {
         return new Finding(check, Severity.WARN, evidence, advice, command);

@@ -1,5 +1,6 @@
 package io.venation.tuning;
 
+import io.venation.tuning.internal.UserDirectory;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -145,11 +146,7 @@ public final class Profile {
         if (name.contains("/")) {
             return Path.of(name);
         }
-        final String config = System.getenv("XDG_CONFIG_HOME");
-        final Path base = config != null && config.startsWith("/")
-                ? Path.of(config)
-                : Path.of(System.getProperty("user.home"), ".config");
-        return base.resolve("venation/profiles").resolve(name + ENDING);
+        return UserDirectory.CONFIG.find("venation/profiles/" + name + ENDING, "");
     }
 
     private static Properties read(final String name) {
