@@ -1,0 +1,26 @@
+# shellcheck shell=bash disable=SC2034
+# Shared by .ci/lint and .ci/api, which run in the root of the repository. Downloads their tools on first use.
+java=("${JAVA_HOME:?must name a JDK 25 or newer}/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC)
+tools='target/tools/*'
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+fail() {
+    echo "${0##*/}: $1" >&2
+    exit 1
+}
+
+# Prints the files below the modules' folders `target` that match a pattern. Modules can be nested.
+built() {
+    git ls-files --cached --others --exclude-standard '*/pom.xml' | while read -r pom; do
+        compgen -G "${pom%pom.xml}target/$1" || :
+    done
+}
+
+junit=$(sed -n 's/.*<junit.version>\(.*\)<.*/\1/p' pom.xml)
+if [ ! "target/tools/complete-$junit" -nt .ci/checks/tools.xml ]; then
+    rm -rf target/tools
+    mvn --quiet --batch-mode --file .ci/checks/tools.xml "-Djunit.version=$junit" dependency:copy-dependencies
+    touch "target/tools/complete-$junit"
+fi
