@@ -200,6 +200,17 @@ final class MonitoringTest {
                         });
     }
 
+    @Test
+    void shouldKeepTheReleasedMetrics() throws IOException {
+        final String scrapes = String.join("", SCRAPES.values()).replaceAll("=\"(?:\\\\.|[^\"])*\"", "");
+        final List<String> found = new ArrayList<>(found(scrapes, "# TYPE (.+)"));
+        for (final String series : found(scrapes, "(?m)^(\\w+\\{.+)}")) {
+            final String[] names = series.split("[{,]");
+            Stream.of(names).skip(1).forEach(label -> found.add(names[0] + " label " + label));
+        }
+        ReleasedList.assertKept("metrics", found);
+    }
+
     /** Returns the names of the fields at all levels. */
     private static Set<String> names(final String json) {
         return found(json, "\"(\\w+)\": ?");
