@@ -18,9 +18,9 @@ built() {
     done
 }
 
-junit=$(sed -n 's/.*<junit.version>\(.*\)<.*/\1/p' pom.xml)
-if [ ! "target/tools/complete-$junit" -nt .ci/checks/tools.xml ]; then
+if [ .ci/checks/tools.xml -nt target/tools/complete ] || [ pom.xml -nt target/tools/complete ]; then
+    mapfile -t versions < <(sed -n 's/.*<\([a-z]*\.version\)>\(.*\)<.*/-D\1=\2/p' pom.xml)
     rm -rf target/tools
-    mvn --quiet --batch-mode --file .ci/checks/tools.xml "-Djunit.version=$junit" dependency:copy-dependencies
-    touch "target/tools/complete-$junit"
+    mvn --quiet --batch-mode --file .ci/checks/tools.xml "${versions[@]}" dependency:copy-dependencies
+    touch target/tools/complete
 fi

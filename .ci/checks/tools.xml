@@ -20,11 +20,16 @@
       <artifactId>japicmp</artifactId>
       <version>0.27.0</version>
     </dependency>
-    <!-- to compile the tests; tools.sh passes the version of the build -->
+    <!-- to compile the tests; tools.sh passes the versions of the build -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <version>${junit.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.openjdk.jcstress</groupId>
+      <artifactId>jcstress-core</artifactId>
+      <version>${jcstress.version}</version>
     </dependency>
   </dependencies>
 
