@@ -61,6 +61,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
 
     private final ReceiveGuard guard;
     private final SocketPoll socket;
+    private final RetiredStreams retired = new RetiredStreams();
     private final DatagramCipher cipher;
     private final boolean isBetweenNodes;
     private final NanoClock clock;
@@ -94,7 +95,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         super(channel, dispatcher, status, context);
         this.guard = guard;
         clock = context.receiverCachedNanoClock();
-        socket = new SocketPoll(super::receive, clock, context.sharedIdleStrategy());
+        socket = new SocketPoll(this::receiveRaw, clock, context.sharedIdleStrategy());
         cipher = keys == null
                 ? null
                 : new DatagramCipher(
@@ -123,6 +124,16 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     public int addDestination(final ReceiveDestinationTransport transport) {
         WorkSignal.watch(transport.receiveDatagramChannel(), context);
         return super.addDestination(transport);
+    }
+
+    @Override
+    public int incRefToStream(final int streamId) {
+        return retired.onSubscriptions(streamId, super.incRefToStream(streamId));
+    }
+
+    @Override
+    public int decRefToStream(final int streamId) {
+        return retired.onSubscriptions(streamId, super.decRefToStream(streamId));
     }
 
     /** Adds an image. Called before the driver creates it. */
@@ -175,6 +186,15 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         return length >= DataHeaderFlyweight.HEADER_LENGTH
                 && arrived.version() == HeaderFlyweight.CURRENT_VERSION
                 && (arrived.headerType() == HeaderFlyweight.HDR_TYPE_DATA || arrived.headerType() == ParityLayout.TYPE);
+    }
+
+    /** Receives a datagram as it is. Reports one of a retired protocol, because the cipher or Aeron drops it without a message. */
+    private InetSocketAddress receiveRaw(final ByteBuffer buffer) {
+        final InetSocketAddress source = super.receive(buffer);
+        if (source != null && retired.isAnnouncedBy(buffer)) {
+            guard.refused(source, RetiredStreams.REASON);
+        }
+        return source;
     }
 
     /** Receives a datagram, decrypted if the socket requires keys. */
