@@ -6,8 +6,8 @@
                    xmlns:xi="http://www.w3.org/2001/XInclude"
                    package="io.venation.codec.object"
                    id="2"
-                   version="1"
-                   semanticVersion="1"
+                   version="2"
+                   semanticVersion="2"
                    description="nodes of files and directories"
                    byteOrder="littleEndian">
   <xi:include href="common-types.xml"/>
@@ -22,7 +22,7 @@
 
   <sbe:message name="ObjectNode" id="1" blockLength="16" description="start of a node of a file or directory">
     <field name="magic" id="1" type="Magic" description="the bytes V F (file) or V D (directory)"/>
-    <field name="version" id="2" type="uint8" description="1"/>
+    <field name="version" id="2" type="uint8" description="2 if the mode field of an entry in this node is above 0777, otherwise 1"/>
     <field name="level" id="3" type="uint8" description="0: the node contains the bytes or entries themselves"/>
     <field name="count" id="4" type="uint16" description="number of references or entries in this node"/>
     <field name="reserved" id="5" type="uint16" description="0"/>
@@ -35,7 +35,7 @@
   <sbe:message name="DirectoryEntry" id="3" blockLength="24" description="the name follows, then the digest of the root or the text of the link">
     <field name="kind" id="1" type="EntryKind"/>
     <field name="nameLength" id="2" type="uint8" description="1..255"/>
-    <field name="mode" id="3" type="uint16" description="permission bits, 0..0777; 0 for a link or a map"/>
+    <field name="mode" id="3" type="uint16" description="bits 0..11: the mode, 0 for a link or a map; bit 15: attributes follow the entry"/>
     <field name="modifiedNanos" id="4" type="uint32"/>
     <field name="modifiedSeconds" id="5" type="int64"/>
     <field name="length" id="6" type="uint64" description="bytes of the file or of the link's text, or entries of the directory or map"/>

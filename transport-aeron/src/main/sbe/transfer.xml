@@ -13,8 +13,8 @@
                    xmlns:xi="http://www.w3.org/2001/XInclude"
                    package="io.venation.codec.transfer"
                    id="17"
-                   version="2"
-                   semanticVersion="2"
+                   version="3"
+                   semanticVersion="3"
                    description="files and objects, from a sender to a receiver"
                    byteOrder="littleEndian">
   <xi:include href="../../../../dataplane/src/main/sbe/common-types.xml"/>
@@ -34,6 +34,7 @@
     <field name="sourceKind" id="1" type="SourceKind"/>
     <field name="overwrites" id="2" type="BooleanType" description="replace data that another source has sent under this name"/>
     <field name="source" id="3" type="Digest" description="SHA-256 of host name (on Linux with its line end), a zero byte and absolute path; only the same source may replace the name without overwrites"/>
+    <field name="mode" id="5" type="uint16" sinceVersion="3" description="of the source if it is a directory, as in DirectoryBegin; otherwise 0"/>
     <data name="name" id="4" type="varBytes" description="name of the data in an inbox"/>
   </sbe:message>
   <sbe:message name="TransferReply" id="2" description="receiver: accepts the transfer">
@@ -42,10 +43,12 @@
   <sbe:message name="Complete" id="3" description="receiver: all data is verified and on disk">
     <field name="frameCount" id="1" type="uint64"/>
     <field name="chainHead" id="2" type="Digest"/>
+    <field name="refusedModeCount" id="3" type="uint64" sinceVersion="3" description="directories on which the receiver could not set sticky or setgid"/>
   </sbe:message>
 
   <!-- Files -->
   <sbe:message name="DirectoryBegin" id="4" description="creates a directory, before its contents">
+    <field name="mode" id="2" type="uint16" sinceVersion="3" description="an existing directory loses the rights that this mode denies to other users"/>
     <data name="path" id="1" type="varBytes"/>
   </sbe:message>
   <sbe:message name="FileBegin" id="5" description="starts a file: the next ceil(length / 12288) frames contain it">
@@ -67,7 +70,7 @@
     <data name="text" id="4" type="varBytes"/>
   </sbe:message>
   <sbe:message name="DirectoryEnd" id="8" description="ends a directory; mode and time are set after all links were created">
-    <field name="mode" id="1" type="uint16"/>
+    <field name="mode" id="1" type="uint16" description="permission bits; from version 3 on also sticky and setgid"/>
     <field name="modifiedSeconds" id="2" type="int64"/>
     <field name="modifiedNanos" id="3" type="uint32"/>
     <data name="path" id="4" type="varBytes"/>

@@ -1,5 +1,6 @@
 package io.venation.file;
 
+import io.venation.file.internal.CopiedModes;
 import io.venation.frame.LatticeFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -229,7 +230,7 @@ public final class FileSink {
             Files.getFileAttributeView(temporary, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                     .setTimes(modified, null, null);
             // Set the mode last, because the JDK must read the file to set its time.
-            OpenDirectory.setMode(temporary, mode);
+            OpenDirectory.setMode(temporary, mode & CopiedModes.FILE_BITS);
             channel.force(true);
             channel.close();
             rename();

@@ -13,7 +13,7 @@ import java.util.Map;
  * and {@link #mayChangeUnseen} was false before, the file has not changed in between.
  *
  * @param size     bytes.
- * @param mode     permission bits.
+ * @param mode     permission bits with sticky, setgid and setuid.
  * @param modified time of the last change of the content.
  * @param changed  time of the last change of content or attributes.
  * @param inode    identifies the file.
@@ -27,7 +27,7 @@ public record FileState(long size, int mode, Instant modified, FileTime changed,
         final Map<String, Object> attributes = Files.readAttributes(path, ATTRIBUTES, options);
         return new FileState(
                 (long) attributes.get("size"),
-                (int) attributes.get("mode") & 0777,
+                (int) attributes.get("mode") & 07777,
                 ((FileTime) attributes.get("lastModifiedTime")).toInstant(),
                 (FileTime) attributes.get("ctime"),
                 (long) attributes.get("ino"));

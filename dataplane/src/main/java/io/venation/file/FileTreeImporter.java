@@ -1,8 +1,10 @@
 package io.venation.file;
 
+import io.venation.file.internal.CopiedModes;
 import io.venation.object.ByteName;
 import io.venation.object.DirectoryEntry;
 import io.venation.object.DirectoryWriter;
+import io.venation.object.ObjectLayout;
 import io.venation.object.ObjectWriter;
 import io.venation.receipt.Digest;
 import io.venation.store.FrameSink;
@@ -20,6 +22,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.agrona.CloseHelper;
 
@@ -40,6 +43,7 @@ public final class FileTreeImporter {
     private final ObjectWriter files;
     private final DirectoryWriter directories;
     private final LongConsumer progress;
+    private final CopiedModes modes;
     private final Deque<List<DirectoryEntry>> open = new ArrayDeque<>();
     private Path source;
     private FileTreeWalk walk;
@@ -50,6 +54,7 @@ public final class FileTreeImporter {
     private Counted channel;
     private Iterator<DirectoryEntry> ending;
     private Digest root;
+    private int topMode;
     private boolean isDirectory;
     private long byteCount;
     private long fileCount;
@@ -65,12 +70,29 @@ public final class FileTreeImporter {
     public record Stored(Digest root, boolean isDirectory, long bytes, long files) {}
 
     /**
-     * Creates a storer.
+     * Creates a storer that logs its warnings.
      *
      * @param store    receives the frames; the caller pins the root.
      * @param progress called about every hundred kilobytes with the number of bytes so far.
      */
     public FileTreeImporter(final FrameSink store, final LongConsumer progress) {
+        this(store, progress, ObjectLayout.EXTENDED_VERSION, CopiedModes::log);
+    }
+
+    /**
+     * Creates a storer.
+     *
+     * @param store          receives the frames; the caller pins the root.
+     * @param progress       called about every hundred kilobytes with the number of bytes so far.
+     * @param highestVersion of the nodes. With {@link ObjectLayout#VERSION}, directories lose sticky and setgid.
+     * @param onWarning      receives one line for each entry that loses a bit of its mode.
+     */
+    public FileTreeImporter(
+            final FrameSink store,
+            final LongConsumer progress,
+            final int highestVersion,
+            final Consumer<String> onWarning) {
+        modes = new CopiedModes(highestVersion >= ObjectLayout.EXTENDED_VERSION, onWarning);
         files = new ObjectWriter(store);
         directories = new DirectoryWriter(store);
         this.progress = progress;
@@ -143,6 +165,11 @@ public final class FileTreeImporter {
         return new Stored(root, isDirectory, byteCount, fileCount);
     }
 
+    /** Returns the mode for a copy of the stored source itself. The root does not contain it, but a snapshot can. */
+    public int topMode() {
+        return topMode;
+    }
+
     /** Closes the open files and directories of a source. */
     public void abandon() {
         closeFile();
@@ -179,12 +206,14 @@ public final class FileTreeImporter {
         ending = null;
         final int count = open.pop().size();
         final Digest directory = directories.finish();
+        final FileState state = FileState.of(walk.place());
+        final int mode = modes.ofDirectory(walk.path(), state.mode());
         if (open.isEmpty()) {
+            topMode = mode;
             root = directory;
             return;
         }
-        final FileState state = FileState.of(walk.place());
-        add(new DirectoryEntry.Directory(name(walk.path()), state.mode(), state.modified(), count, directory));
+        add(new DirectoryEntry.Directory(name(walk.path()), mode, state.modified(), count, directory));
     }
 
     private void add(final DirectoryEntry entry) {
@@ -224,9 +253,11 @@ public final class FileTreeImporter {
         closeFile();
         fileCount++;
         final Digest stored = files.finish();
+        final int mode = modes.ofFile(path, fileState.mode());
         if (isDirectory) {
-            add(new DirectoryEntry.File(name(path), fileState.mode(), fileState.modified(), fileState.size(), stored));
+            add(new DirectoryEntry.File(name(path), mode, fileState.modified(), fileState.size(), stored));
         } else {
+            topMode = mode;
             root = stored;
         }
     }

@@ -1,5 +1,6 @@
 package io.venation.file;
 
+import io.venation.file.internal.CopiedModes;
 import io.venation.frame.LatticeFrame;
 import io.venation.object.DirectoryEntry;
 import io.venation.object.DirectoryLimits;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -35,7 +37,8 @@ import java.util.function.LongConsumer;
 public final class FileTreeRestorer {
     private static final int BATCH_COUNT = 16;
     private static final long ROOM_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final int ROOT_FILE_MODE = 0644;
+    private static final int PRIVATE_FILE = 0600;
+    private static final int OWNER_ALL = 0700;
     /** FAT rounds the time of a file to so many seconds. */
     private static final int TIME_STEP_SECONDS = 2;
 
@@ -43,6 +46,8 @@ public final class FileTreeRestorer {
     private final DirectoryReader directories;
     private final DirectoryLimits limits;
     private final LongConsumer progress;
+    private final Consumer<String> onWarning;
+    private final CopiedModes modes;
     private final ByteBuffer bytes = ByteBuffer.allocateDirect(BATCH_COUNT * LatticeFrame.LENGTH);
     private final ByteBuffer[] payloads = new ByteBuffer[BATCH_COUNT];
     private final Deque<Level> levels = new ArrayDeque<>();
@@ -63,7 +68,7 @@ public final class FileTreeRestorer {
     public record Restored(long bytes, long files) {}
 
     /**
-     * Creates a restorer.
+     * Creates a restorer that logs its warnings.
      *
      * @param files       reads files.
      * @param directories reads directories of the same source.
@@ -75,6 +80,26 @@ public final class FileTreeRestorer {
             final DirectoryReader directories,
             final DirectoryLimits limits,
             final LongConsumer progress) {
+        this(files, directories, limits, progress, CopiedModes::log);
+    }
+
+    /**
+     * Creates a restorer.
+     *
+     * @param files       reads files.
+     * @param directories reads directories of the same source.
+     * @param limits      of the file trees.
+     * @param progress    called about every hundred kilobytes with the number of bytes so far.
+     * @param onWarning   receives a line if entries lose bits of their modes.
+     */
+    public FileTreeRestorer(
+            final ObjectReader files,
+            final DirectoryReader directories,
+            final DirectoryLimits limits,
+            final LongConsumer progress,
+            final Consumer<String> onWarning) {
+        this.onWarning = onWarning;
+        modes = new CopiedModes(true, onWarning);
         this.files = files;
         this.directories = directories;
         this.limits = limits;
@@ -88,8 +113,7 @@ public final class FileTreeRestorer {
      * Writes a file.
      *
      * @param root   of a file.
-     * @param mode   permission bits from the entry of its directory. Without them, an existing target keeps its own, and a new one gets
-     *               0644.
+     * @param mode   permission bits from the entry of its directory or snapshot. Without them, only the owner can access the file.
      * @param target result of {@link SourcePaths#fileTarget}.
      * @return the totals.
      * @throws FileTreeException if a write fails.
@@ -104,21 +128,35 @@ public final class FileTreeRestorer {
                     committer,
                     RawPath.name(target),
                     files.length(),
-                    mode.isPresent() ? mode.getAsInt() : modeOf(target),
+                    mode.isPresent() ? mode.getAsInt() : privateMode(target),
                     FileTime.from(Instant.now()));
+            finish(tree, committer);
         });
     }
 
-    private static int modeOf(final Path target) throws IOException {
+    private static int privateMode(final Path target) throws IOException {
         return Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)
-                ? FileState.of(target, LinkOption.NOFOLLOW_LINKS).mode()
-                : ROOT_FILE_MODE;
+                ? FileState.of(target, LinkOption.NOFOLLOW_LINKS).mode() & OWNER_ALL
+                : PRIVATE_FILE;
+    }
+
+    /**
+     * Writes a file tree whose top directory has no known mode. Only the owner can access the target.
+     *
+     * @param root   of a directory.
+     * @param target as for {@link #restoreDirectory(Digest, OptionalInt, Path)}.
+     * @return the totals.
+     */
+    public Restored restoreDirectory(final Digest root, final Path target) {
+        return restoreDirectory(root, OptionalInt.empty(), target);
     }
 
     /**
      * Writes a file tree.
      *
      * @param root   of a directory.
+     * @param mode   from the entry of its directory or snapshot. Without it, only the owner can access the target. Other users gain no
+     *     rights to a target that the caller has created.
      * @param target result of {@link SourcePaths#target}: a new or empty directory, so that the result equals the
      *     stored file tree, or the target of an earlier restore of the same root that ended early.
      * @return the totals.
@@ -126,11 +164,14 @@ public final class FileTreeRestorer {
      *     restored as a file; nothing was written then. Also if a write fails, or if a file of an earlier restore has changed.
      * @throws io.venation.object.ObjectDamageException if a frame is missing or damaged; earlier files stay.
      */
-    public Restored restoreDirectory(final Digest root, final Path target) {
+    public Restored restoreDirectory(final Digest root, final OptionalInt mode, final Path target) {
         new FileTreeCheck(directories, limits).require(root);
         final SourceMark origin = new SourceMark(root.toBytes(), false);
         isResumed = prepareTarget(target, origin);
-        final Restored restored = restore(target, new byte[0], false, (tree, committer) -> {
+        final boolean isProvided = Files.exists(target) && !origin.isMarked(target);
+        final int sourceMode = modes.ofDirectory(target, mode.orElse(OWNER_ALL));
+        return restore(target, new byte[0], false, (tree, committer) -> {
+            tree.begin(sourceMode);
             origin.mark(target);
             levels.clear();
             levels.push(new Level(new byte[0], null, entries(root)));
@@ -142,13 +183,20 @@ public final class FileTreeRestorer {
                     levels.pop();
                     if (level.directory != null) {
                         tree.deferDirectory(
-                                level.path, level.directory.mode(), FileTime.from(level.directory.modified()));
+                                level.path,
+                                modes.ofDirectory(RawPath.relative(level.path), level.directory.mode()),
+                                FileTime.from(level.directory.modified()));
                     }
                 }
             }
+            finish(tree, committer);
+            origin.unmark(target); // needs the right to write, which the mode can deny
+            tree.endRoot(
+                    isProvided
+                            ? CopiedModes.narrowed(
+                                    sourceMode, FileState.of(target).mode())
+                            : sourceMode);
         });
-        origin.unmark(target);
-        return restored;
     }
 
     /** Removes temporary files, and returns whether the target has entries. They must be from a restore of the same root. */
@@ -175,20 +223,26 @@ public final class FileTreeRestorer {
     private Restored restore(final Path folder, final byte[] top, final boolean isFile, final Work work) {
         byteCount = 0;
         fileCount = 0;
-        try (TargetFileTree tree = new TargetFileTree(folder, top, isFile, null)) {
-            try (FileCommitter committer = new FileCommitter()) {
-                work.run(tree, committer);
-                while (!committer.isDone()) {
-                    LockSupport.parkNanos(ROOM_WAIT_NS);
-                }
-            }
-            while (!tree.finish()) {
-                progress.accept(byteCount);
+        try (TargetFileTree tree = new TargetFileTree(folder, top, isFile, null);
+                FileCommitter committer = new FileCommitter()) {
+            work.run(tree, committer);
+            if (tree.refusedModeCount() > 0) {
+                onWarning.accept(CopiedModes.refusedBits(tree.refusedModeCount()));
             }
         } catch (final IOException e) {
             throw new FileTreeException(folder, e);
         }
         return new Restored(byteCount, fileCount);
+    }
+
+    private void finish(final TargetFileTree tree, final FileCommitter committer) throws IOException {
+        while (!committer.isDone()) {
+            LockSupport.parkNanos(ROOM_WAIT_NS);
+        }
+        committer.close();
+        while (!tree.finish()) {
+            progress.accept(byteCount);
+        }
     }
 
     private Iterator<DirectoryEntry> entries(final Digest root) {
@@ -215,7 +269,7 @@ public final class FileTreeRestorer {
                 writeFile(tree, committer, path, file.length(), file.mode(), FileTime.from(file.modified()));
             }
             case final DirectoryEntry.Directory directory -> {
-                tree.makeDirectory(path);
+                tree.makeDirectory(path, directory.mode());
                 levels.push(new Level(path, directory, entries(directory.root())));
             }
             case DirectoryEntry.Tree _ -> throw new AssertionError("there was none before");
@@ -257,6 +311,7 @@ public final class FileTreeRestorer {
             LockSupport.parkNanos(ROOM_WAIT_NS);
         }
         committer.check();
+        final int keptMode = modes.ofFile(RawPath.relative(path), mode);
         final FileSink sink = tree.beginFile(path, length);
         try {
             for (long offset = 0; offset < length; ) {
@@ -277,7 +332,7 @@ public final class FileTreeRestorer {
             sink.discard();
             throw e;
         }
-        committer.commit(sink, mode, modified);
+        committer.commit(sink, keptMode, modified);
         fileCount++;
     }
 }

@@ -1,5 +1,6 @@
 package io.venation.file;
 
+import io.venation.file.internal.CopiedModes;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -24,7 +25,7 @@ import org.agrona.CloseHelper;
  * Writes the files of one transfer or restore below a directory. Each write is relative to an {@link OpenDirectory}, so
  * nothing is written outside the directory or through a symbolic link, even if another process replaces directories.
  * Symbolic links and the metadata of directories are kept in the record of the {@link TemporaryFiles} and applied when
- * all files are in place.
+ * all files are in place. Until then, a new directory is private, and an existing one permits no more than its source.
  *
  * <p>One thread: that of the receiving agent or of the restore.
  */
@@ -39,6 +40,8 @@ public final class TargetFileTree implements AutoCloseable {
 
     private static final int OWNER_ALL = 0700;
     private static final int WRITABLE = -1;
+    /** Stands for the unknown mode of a source. It takes no rights from an existing directory. */
+    private static final int UNLIMITED = 0777;
     /** A directory gets the source's permissions last. Until then, only its owner can read it. */
     private static final FileAttribute<?> UNTIL_FINISHED =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
@@ -52,7 +55,9 @@ public final class TargetFileTree implements AutoCloseable {
     private OpenDirectory parent;
     private Path parentPath;
     /** Permissions of the root before it was made writable, or {@link #WRITABLE}. */
-    private final int rootMode;
+    private int rootMode;
+
+    private long refusedModeCount;
 
     /** Reads the record for {@link #finish}, once for the links and once for the directories. */
     private DataInputStream replayed;
@@ -78,7 +83,11 @@ public final class TargetFileTree implements AutoCloseable {
         this.top = top;
         this.isFile = isFile;
         this.origin = origin;
-        Files.createDirectories(root);
+        if (isFile || top.length > 0) {
+            NewDirectories.create(root);
+        } else {
+            NewDirectories.create(root, UNTIL_FINISHED);
+        }
         this.root = OpenDirectory.at(root);
         try {
             if (origin != null) {
@@ -111,8 +120,16 @@ public final class TargetFileTree implements AutoCloseable {
 
     /** Creates the directory for the source, unless that is the root. */
     public void begin() throws IOException {
-        if (top.length > 0) {
-            make(top);
+        begin(UNLIMITED);
+    }
+
+    /** Does the same as {@link #begin()}. An existing directory loses the rights that the source's mode denies to other users. */
+    public void begin(final int sourceMode) throws IOException {
+        if (top.length == 0) {
+            narrow(root, sourceMode);
+            rootMode = rootMode == WRITABLE ? WRITABLE : CopiedModes.narrowed(rootMode, sourceMode);
+        } else {
+            make(top, sourceMode);
             if (origin != null) {
                 origin.mark(root.place(RawPath.relative(top)));
             }
@@ -120,10 +137,15 @@ public final class TargetFileTree implements AutoCloseable {
     }
 
     public void makeDirectory(final byte[] relative) throws IOException {
-        make(below(checked(relative)));
+        makeDirectory(relative, UNLIMITED);
     }
 
-    private void make(final byte[] target) throws IOException {
+    /** Creates a directory. An existing one loses the rights that the source's mode denies to other users. */
+    public void makeDirectory(final byte[] relative, final int sourceMode) throws IOException {
+        make(below(checked(relative)), sourceMode);
+    }
+
+    private void make(final byte[] target, final int sourceMode) throws IOException {
         final Path path = RawPath.relative(target);
         final OpenDirectory above = parent(path);
         final Path place = above.place(path.getFileName());
@@ -133,6 +155,7 @@ public final class TargetFileTree implements AutoCloseable {
                 Files.createDirectory(place, UNTIL_FINISHED);
             } else if (there.isDirectory()) {
                 try (OpenDirectory directory = above.directory(path.getFileName())) {
+                    narrow(directory, sourceMode);
                     final int mode = allowWriting(directory);
                     if (mode != WRITABLE) {
                         spool.writeByte(READ_ONLY);
@@ -146,6 +169,47 @@ public final class TargetFileTree implements AutoCloseable {
         } catch (final IOException e) {
             throw failed(path, e);
         }
+    }
+
+    /** The rights do not return after a failure, because the files that were written stay. */
+    private static void narrow(final OpenDirectory directory, final int sourceMode) {
+        try {
+            applyMode(directory, CopiedModes.narrowed(directory.mode(), sourceMode));
+        } catch (final IOException e) {
+            throw new FileTreeException(
+                    RawPath.printable(directory.path())
+                            + ": is open to more users than the copy may be, and its mode cannot be changed ("
+                            + FileCommitter.reason(e) + "): choose a new directory",
+                    e);
+        }
+    }
+
+    /** Sets a mode. Returns false if the system has refused sticky or setgid, which it can do without an error. */
+    private static boolean applyMode(final OpenDirectory directory, final int mode) throws IOException {
+        if (directory.mode() == mode) {
+            return true;
+        }
+        try {
+            directory.setMode(mode);
+        } catch (final IOException e) {
+            directory.setMode(CopiedModes.plain(mode));
+        }
+        final int refused = mode & ~CopiedModes.FILE_BITS & ~directory.mode();
+        if ((refused & CopiedModes.STICKY) != 0) {
+            directory.setMode(CopiedModes.plain(mode));
+        }
+        return refused == 0;
+    }
+
+    /** Returns the number of finished directories on which the system has not set sticky or setgid. */
+    public long refusedModeCount() {
+        return refusedModeCount;
+    }
+
+    /** Gives the root its mode after {@link #finish}, and leaves its time as it is. */
+    void endRoot(final int mode) throws IOException {
+        endDirectory(null, mode, null);
+        rootMode = WRITABLE;
     }
 
     /**
@@ -316,7 +380,9 @@ public final class TargetFileTree implements AutoCloseable {
                 FileChannel channel = FileChannel.open(directory.place(), StandardOpenOption.READ)) {
             Files.getFileAttributeView(directory.place(), BasicFileAttributeView.class)
                     .setTimes(modified, null, null);
-            directory.setMode(mode);
+            if (!applyMode(directory, mode & CopiedModes.DIRECTORY_BITS)) {
+                refusedModeCount++;
+            }
             channel.force(true);
         }
     }

@@ -24,7 +24,7 @@ public sealed interface DirectoryEntry {
      * Describes a file.
      *
      * @param name     name of the file.
-     * @param mode     permission bits, 0..0777.
+     * @param mode     permission bits with sticky, setgid and setuid, 0..07777.
      * @param modified time of the last modification.
      * @param length   bytes.
      * @param root     its root.
@@ -41,7 +41,7 @@ public sealed interface DirectoryEntry {
      * Describes a directory.
      *
      * @param name     name of the directory.
-     * @param mode     permission bits, 0..0777.
+     * @param mode     permission bits with sticky, setgid and setuid, 0..07777.
      * @param modified time of the last modification.
      * @param length   number of its entries.
      * @param root     its root.
@@ -93,8 +93,8 @@ public sealed interface DirectoryEntry {
             throw new IllegalArgumentException("name=" + name + ": must be 1.." + ObjectLayout.MAX_NAME_LENGTH
                     + " bytes without slash or zero, and neither . nor ..");
         }
-        if (mode < 0 || mode > ObjectLayout.MAX_MODE) {
-            throw new IllegalArgumentException("mode=" + Integer.toOctalString(mode) + " not in 0..0777");
+        if (mode < 0 || mode > ObjectLayout.MAX_EXTENDED_MODE) {
+            throw new IllegalArgumentException("mode=" + Integer.toOctalString(mode) + " not in 0..07777");
         }
         Objects.requireNonNull(modified, "modified");
     }

@@ -3,7 +3,6 @@ package io.venation.object;
 import static io.venation.object.ObjectLayout.BODY_OFFSET;
 import static io.venation.object.ObjectLayout.ENTRY_KIND_OFFSET;
 import static io.venation.object.ObjectLayout.ENTRY_LENGTH_OFFSET;
-import static io.venation.object.ObjectLayout.ENTRY_MODE_OFFSET;
 import static io.venation.object.ObjectLayout.ENTRY_NAME_LENGTH_OFFSET;
 import static io.venation.object.ObjectLayout.ENTRY_NAME_OFFSET;
 import static io.venation.object.ObjectLayout.ENTRY_NANOS_OFFSET;
@@ -159,7 +158,7 @@ public final class DirectoryReader {
     /** Decodes an entry of a checked node. */
     private static DirectoryEntry entry(final long entry) {
         final ByteName name = name(entry);
-        final int mode = OffHeap.getU16(entry + ENTRY_MODE_OFFSET);
+        final int mode = ObjectLayout.entryMode(entry);
         final Instant modified = Instant.ofEpochSecond(
                 OffHeap.getU64(entry + ENTRY_SECONDS_OFFSET), OffHeap.getU32(entry + ENTRY_NANOS_OFFSET));
         final long length = OffHeap.getU64(entry + ENTRY_LENGTH_OFFSET);

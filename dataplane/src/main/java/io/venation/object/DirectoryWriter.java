@@ -43,6 +43,7 @@ public final class DirectoryWriter {
     private final long nodeDigest = node + LatticeFrame.LENGTH;
     private int used = BODY_OFFSET;
     private int count;
+    private int version = ObjectLayout.VERSION;
     private boolean hasEnded;
     private ByteName lastName;
 
@@ -75,6 +76,7 @@ public final class DirectoryWriter {
             end();
         }
         put(entry, name);
+        version = Math.max(version, ObjectLayout.entryVersion(node + used));
         lastName = entry.name();
         used += length;
         count++;
@@ -118,10 +120,12 @@ public final class DirectoryWriter {
 
     private void end() {
         ObjectLayout.putHeader(node, DIRECTORY_MAGIC, 0, count, count);
+        OffHeap.putU8(node + ObjectLayout.VERSION_OFFSET, version);
         OffHeap.zero(node + used, LatticeFrame.LENGTH - used);
         store.put(node, LatticeFrame.LENGTH, 1, nodeDigest);
         nodes.add(1, nodeDigest, Math.max(1, count));
         hasEnded = true;
+        version = ObjectLayout.VERSION;
         used = BODY_OFFSET;
         count = 0;
     }
@@ -151,6 +155,7 @@ public final class DirectoryWriter {
         used = BODY_OFFSET;
         count = 0;
         hasEnded = false;
+        version = ObjectLayout.VERSION;
         lastName = null;
     }
 }

@@ -13,7 +13,7 @@ public enum ObjectFault implements FrameFault {
      */
     NOT_A_NODE("not a node of the expected kind"),
     /** The version of the format is not supported. */
-    UNKNOWN_VERSION("version is not 1"),
+    UNKNOWN_VERSION("unknown version of a file or directory"),
     /** The level is above the highest one, or is not the one that the reference requires. */
     WRONG_LEVEL("level is not the expected one"),
     /** Reserved bytes, or bytes after the last used one, are not zero. */

@@ -15,7 +15,7 @@ import io.venation.receipt.ReceiptLayout;
  *    0                   1                   2                   3
  *    0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
  *   +-------------------------------+---------------+---------------+  0
- *   |  magic: "VF" file, "VD" dir.  |  version = 1  |     level     |
+ *   |  magic: "VF" file, "VD" dir.  | version: 1, 2 |     level     |
  *   +-------------------------------+---------------+---------------+  4
  *   |          count u16            |         reserved = 0          |
  *   +-------------------------------+-------------------------------+  8
@@ -32,7 +32,7 @@ import io.venation.receipt.ReceiptLayout;
  *   |                               |             +-----------------------------------+  1
  *   |                               |             |  name length u8, 1..255           |
  *   +-------------------------------+  32         +-----------------------------------+  2
- *   |  end u64: length of this      |             |  mode u16, 0..0777; of a link or  |
+ *   |  end u64: length of this      |             |  mode u16, 0..07777; of a link or |
  *   |  child and those before it    |             |  a map 0                          |
  *   +-------------------------------+  40         +-----------------------------------+  4
  *                                                 |  modified, nanoseconds u32        |
@@ -49,6 +49,8 @@ import io.venation.receipt.ReceiptLayout;
  *                                                 |  text, 1..4,095 bytes            ...
  *                                                 +-----------------------------------+
  * </pre>
+ *
+ * <p>In a node of {@link #EXTENDED_VERSION}, attributes can follow an entry.
  */
 public final class ObjectLayout {
     /** Magic u16. */
@@ -59,8 +61,10 @@ public final class ObjectLayout {
     public static final int DIRECTORY_MAGIC = 'V' | 'D' << 8;
     /** Version u8. */
     public static final int VERSION_OFFSET = 2;
-    /** The version that this code reads and writes. */
+    /** The version of all nodes that do not need {@link #EXTENDED_VERSION}. */
     public static final int VERSION = 1;
+    /** The version of a directory node of level 0 in which an entry has attributes, or a mode above {@link #MAX_MODE}. */
+    public static final int EXTENDED_VERSION = 2;
     /** Level u8. */
     public static final int LEVEL_OFFSET = 3;
     /** Number of entries or references in this node, u16. */
@@ -105,8 +109,10 @@ public final class ObjectLayout {
     public static final int MAX_NAME_LENGTH = 255;
     /** Longest target of a link in bytes. */
     public static final int MAX_TEXT_LENGTH = 4_095;
-    /** Largest mode. A mode has only permission bits. */
+    /** Largest mode in a node of {@link #VERSION}: only permission bits. */
     public static final int MAX_MODE = 0777;
+    /** Largest mode in a node of {@link #EXTENDED_VERSION}: permission bits, sticky, setgid and setuid. */
+    public static final int MAX_EXTENDED_MODE = 07777;
     /** Entry kind: a file. */
     public static final int KIND_FILE = 1;
     /** Entry kind: a directory. */
@@ -147,13 +153,18 @@ public final class ObjectLayout {
         }
         Relation.holds(level == MAX_LEVEL, "MAX_LEVEL is the highest level that 2^63 bytes can need");
         Relation.holds(
-                ENTRY_NAME_OFFSET + MAX_NAME_LENGTH + MAX_TEXT_LENGTH <= MAX_BODY_LENGTH, "an entry fits a node");
+                ENTRY_NAME_OFFSET + MAX_NAME_LENGTH + MAX_TEXT_LENGTH + EntryAttributes.MAX_LENGTH <= MAX_BODY_LENGTH,
+                "an entry fits a node");
     }
 
     private ObjectLayout() {}
 
     static int magic(final long frame) {
         return OffHeap.getU16(frame + MAGIC_OFFSET);
+    }
+
+    static int version(final long frame) {
+        return OffHeap.getU8(frame + VERSION_OFFSET);
     }
 
     static int level(final long frame) {
@@ -181,10 +192,22 @@ public final class ObjectLayout {
         return OffHeap.getU64(frame + BODY_OFFSET + (long) index * REFERENCE_LENGTH + REFERENCE_END_OFFSET);
     }
 
-    /**
-     * Returns the length of an entry in bytes, computed from its name length and, for a link, the length of its target.
-     */
+    static int entryMode(final long entry) {
+        return OffHeap.getU16(entry + ENTRY_MODE_OFFSET) & ~EntryAttributes.PRESENT;
+    }
+
+    /** Returns the lowest version of a node that can contain an entry. */
+    static int entryVersion(final long entry) {
+        return OffHeap.getU16(entry + ENTRY_MODE_OFFSET) > MAX_MODE ? EXTENDED_VERSION : VERSION;
+    }
+
+    /** Returns the length of a checked entry in bytes, with its attributes. */
     static long entryLength(final long entry) {
+        return entryAttributesOffset(entry) + EntryAttributes.length(entry);
+    }
+
+    /** Returns the end of the root or the link target, in bytes from the start of an entry. */
+    static long entryAttributesOffset(final long entry) {
         return entryTailOffset(entry)
                 + (OffHeap.getU8(entry + ENTRY_KIND_OFFSET) == KIND_LINK
                         ? OffHeap.getU64(entry + ENTRY_LENGTH_OFFSET)

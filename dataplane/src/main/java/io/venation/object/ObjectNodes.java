@@ -4,7 +4,6 @@ import static io.venation.object.ObjectLayout.BODY_OFFSET;
 import static io.venation.object.ObjectLayout.DIRECTORY_MAGIC;
 import static io.venation.object.ObjectLayout.ENTRY_KIND_OFFSET;
 import static io.venation.object.ObjectLayout.ENTRY_LENGTH_OFFSET;
-import static io.venation.object.ObjectLayout.ENTRY_MODE_OFFSET;
 import static io.venation.object.ObjectLayout.ENTRY_NAME_LENGTH_OFFSET;
 import static io.venation.object.ObjectLayout.ENTRY_NAME_OFFSET;
 import static io.venation.object.ObjectLayout.ENTRY_NANOS_OFFSET;
@@ -14,8 +13,8 @@ import static io.venation.object.ObjectLayout.KIND_FILE;
 import static io.venation.object.ObjectLayout.KIND_LINK;
 import static io.venation.object.ObjectLayout.KIND_TREE;
 import static io.venation.object.ObjectLayout.MAX_BODY_LENGTH;
+import static io.venation.object.ObjectLayout.MAX_EXTENDED_MODE;
 import static io.venation.object.ObjectLayout.MAX_LEVEL;
-import static io.venation.object.ObjectLayout.MAX_MODE;
 import static io.venation.object.ObjectLayout.MAX_REFERENCES;
 import static io.venation.object.ObjectLayout.MAX_TEXT_LENGTH;
 
@@ -78,7 +77,9 @@ public final class ObjectNodes {
         if (!isNode(frame)) {
             return ObjectFault.NOT_A_NODE;
         }
-        if (OffHeap.getU8(frame + ObjectLayout.VERSION_OFFSET) != ObjectLayout.VERSION) {
+        final int version = ObjectLayout.version(frame);
+        final boolean hasEntries = isDirectory(frame) && !isAboveOthers(frame);
+        if (version != ObjectLayout.VERSION && !(hasEntries && version == ObjectLayout.EXTENDED_VERSION)) {
             return ObjectFault.UNKNOWN_VERSION;
         }
         if (ObjectLayout.level(frame) > MAX_LEVEL) {
@@ -223,6 +224,7 @@ public final class ObjectNodes {
         int offset = BODY_OFFSET;
         long lastName = 0;
         int lastNameLength = 0;
+        int version = ObjectLayout.VERSION;
         for (int i = 0; i < count; i++) {
             final long entry = frame + offset;
             final ObjectFault fault = checkEntry(entry, LatticeFrame.LENGTH - offset);
@@ -234,11 +236,12 @@ public final class ObjectNodes {
             if (i > 0 && compare(lastName, lastNameLength, name, nameLength) >= 0) {
                 return ObjectFault.WRONG_ORDER;
             }
+            version = Math.max(version, ObjectLayout.entryVersion(entry));
             lastName = name;
             lastNameLength = nameLength;
             offset += (int) ObjectLayout.entryLength(entry);
         }
-        return checkRest(frame, offset);
+        return version == ObjectLayout.version(frame) ? checkRest(frame, offset) : ObjectFault.WRONG_ENTRY;
     }
 
     private static ObjectFault checkEntry(final long entry, final int room) {
@@ -250,13 +253,14 @@ public final class ObjectNodes {
         final boolean isLink = kind == KIND_LINK;
         if (kind < KIND_FILE
                 || kind > KIND_TREE
-                || OffHeap.getU16(entry + ENTRY_MODE_OFFSET) > (isLink || kind == KIND_TREE ? 0 : MAX_MODE)
+                || ObjectLayout.entryMode(entry) > (isLink || kind == KIND_TREE ? 0 : MAX_EXTENDED_MODE)
                 || OffHeap.getU32(entry + ENTRY_NANOS_OFFSET) > MAX_NANOS
                 || OffHeap.getU64(entry + ENTRY_SECONDS_OFFSET) < MIN_SECONDS
                 || OffHeap.getU64(entry + ENTRY_SECONDS_OFFSET) > MAX_SECONDS
                 || length < (isLink ? 1 : 0)
                 || isLink && length > MAX_TEXT_LENGTH
-                || ObjectLayout.entryLength(entry) > room) {
+                || ObjectLayout.entryAttributesOffset(entry) > room
+                || !EntryAttributes.areValid(entry, room)) {
             return ObjectFault.WRONG_ENTRY;
         }
         if (!isName(entry + ENTRY_NAME_OFFSET, OffHeap.getU8(entry + ENTRY_NAME_LENGTH_OFFSET))) {

@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 
 /** Creates snapshots in a store; see {@link Snapshots}. One thread, the store's. Not for the hot path. */
 public final class SnapshotWriter {
@@ -104,8 +105,22 @@ public final class SnapshotWriter {
      * @throws SnapshotException if the name is invalid or in use, or if a frame reachable from the root is missing.
      */
     public Snapshot create(final String name, final Digest root, final Instant created) {
+        return create(name, root, OptionalInt.empty(), created);
+    }
+
+    /**
+     * Creates a snapshot that records the mode of its source, and pins it.
+     *
+     * @param name    a name that {@link #requireFree} accepts.
+     * @param root    root of a file, directory or ordered map in the store.
+     * @param topMode mode of that file or directory, 0..07777. Without it, a restore makes the top entry private.
+     * @param created the current time.
+     * @return the snapshot.
+     * @throws SnapshotException if the name is invalid or in use, or if a frame reachable from the root is missing.
+     */
+    public Snapshot create(final String name, final Digest root, final OptionalInt topMode, final Instant created) {
         requireFree(name);
-        return write(name, root, created, false);
+        return write(name, root, topMode, created, false);
     }
 
     /**
@@ -118,10 +133,24 @@ public final class SnapshotWriter {
      * @throws SnapshotException if the name is invalid, or if a frame reachable from the root is missing.
      */
     public Snapshot replace(final String name, final Digest root, final Instant created) {
+        return replace(name, root, OptionalInt.empty(), created);
+    }
+
+    /**
+     * Replaces a snapshot with one that records the mode of its source.
+     *
+     * @param name    a name that {@link #requireValid} accepts.
+     * @param root    root of a file, directory or ordered map in the store.
+     * @param topMode mode of that file or directory, 0..07777. Without it, a restore makes the top entry private.
+     * @param created the current time.
+     * @return the snapshot.
+     * @throws SnapshotException if the name is invalid, or if a frame reachable from the root is missing.
+     */
+    public Snapshot replace(final String name, final Digest root, final OptionalInt topMode, final Instant created) {
         requireValid(name);
         final List<Digest> earlier =
                 store.names().isPresent() ? List.of() : named(name); // a store that assigns names replaces it itself
-        final Snapshot snapshot = write(name, root, created, true);
+        final Snapshot snapshot = write(name, root, topMode, created, true);
         for (final Digest each : earlier) {
             each.write(digest);
             while (!each.equals(snapshot.digest()) && store.unpin(digest)) {
@@ -131,7 +160,12 @@ public final class SnapshotWriter {
         return snapshot;
     }
 
-    private Snapshot write(final String name, final Digest root, final Instant created, final boolean isReplacing) {
+    private Snapshot write(
+            final String name,
+            final Digest root,
+            final OptionalInt topMode,
+            final Instant created,
+            final boolean isReplacing) {
         requireComplete(root);
         final RootKind kind = RootKind.of(frame);
         final long length = kind.length(frame);
@@ -139,13 +173,15 @@ public final class SnapshotWriter {
         final DirectoryWriter writer = new DirectoryWriter(store);
         writer.add(
                 switch (kind) {
-                    case FILE -> new DirectoryEntry.File(Snapshots.ROOT, 0644, created, length, root);
-                    case DIRECTORY -> new DirectoryEntry.Directory(Snapshots.ROOT, 0755, created, length, root);
+                    case FILE -> new DirectoryEntry.File(Snapshots.ROOT, topMode.orElse(0644), created, length, root);
+                    case DIRECTORY ->
+                        new DirectoryEntry.Directory(Snapshots.ROOT, topMode.orElse(0755), created, length, root);
                     case TREE -> new DirectoryEntry.Tree(Snapshots.ROOT, created, length, root);
                     case FRAME ->
                         throw new SnapshotException("root " + root + ": not a file, directory or ordered map");
                 });
-        writer.add(new DirectoryEntry.Link(Snapshots.LABEL, created, ByteName.of("1 " + sequence + " " + name)));
+        final Instant labelTime = topMode.isPresent() ? created.plus(Snapshots.VERSION_2_MARK) : created;
+        writer.add(new DirectoryEntry.Link(Snapshots.LABEL, labelTime, ByteName.of("1 " + sequence + " " + name)));
         final Digest address = writer.finish();
         address.write(digest);
         if (!store.pinSnapshot(digest, name, isReplacing)) {

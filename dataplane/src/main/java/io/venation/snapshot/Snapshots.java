@@ -12,6 +12,7 @@ import io.venation.receipt.Digest;
 import io.venation.store.FrameSource;
 import io.venation.store.StoreView;
 import java.lang.foreign.Arena;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -21,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -31,8 +33,11 @@ import java.util.stream.Collectors;
  *
  * <pre>
  *   root      file, directory or ordered map; its modification time is the time of the snapshot
- *   snapshot  symbolic link with the same time; its text is "1 SEQUENCE NAME", where 1 is the version
+ *   snapshot  symbolic link with the text "1 SEQUENCE NAME"
  * </pre>
+ *
+ * <p>In version 1, both entries have the same time, and the mode of {@code root} means nothing. In version 2, the link is one nanosecond
+ * later, and the mode is that of the source. Readers of version 1 ignore both fields, so they also read version 2.
  *
  * <p>All code for stored objects therefore also works with snapshots: it fetches, verifies, keeps, lists and restores
  * them. The digest is enough to fetch a complete snapshot from another store. A directory of another form is not a
@@ -44,6 +49,9 @@ public final class Snapshots {
     static final ByteName ROOT = ByteName.of("root");
     static final ByteName LABEL = ByteName.of("snapshot");
     static final Pattern LABEL_TEXT = Pattern.compile("1 (0|[1-9][0-9]{0,17}) (\\P{Cntrl}+)");
+    /** The time from the entry of the root to the label in version 2. */
+    static final Duration VERSION_2_MARK = Duration.ofNanos(1);
+
     private static final int DIGITS = 64;
     private static final int SHORT_DIGITS = 12;
     private static final int CANDIDATE_LIMIT = 5;
@@ -209,6 +217,26 @@ public final class Snapshots {
      */
     public static boolean isDigest(final String text) {
         return text.length() == DIGITS && FIRST_DIGITS.matcher(text).matches();
+    }
+
+    /**
+     * Reads the mode of the file or directory of which a snapshot was made.
+     *
+     * @param reader   opens the snapshot.
+     * @param snapshot of the reader's source.
+     * @return the mode, or nothing if the snapshot has not recorded it.
+     * @throws ObjectDamageException if the frame is missing or damaged.
+     */
+    public static OptionalInt topMode(final DirectoryReader reader, final Snapshot snapshot) {
+        reader.open(snapshot.digest());
+        if (!Duration.between(snapshot.created(), reader.find(LABEL).modified()).equals(VERSION_2_MARK)) {
+            return OptionalInt.empty();
+        }
+        return switch (reader.find(ROOT)) {
+            case final DirectoryEntry.File file -> OptionalInt.of(file.mode());
+            case final DirectoryEntry.Directory directory -> OptionalInt.of(directory.mode());
+            case DirectoryEntry.Tree _, DirectoryEntry.Link _ -> OptionalInt.empty();
+        };
     }
 
     /**

@@ -115,7 +115,7 @@ class DirectoryTest {
         }
         final ByteName name = ByteName.of("n");
         assertThrows(
-                IllegalArgumentException.class, () -> new DirectoryEntry.File(name, 01000, Instant.EPOCH, 0, root));
+                IllegalArgumentException.class, () -> new DirectoryEntry.File(name, 010000, Instant.EPOCH, 0, root));
         assertThrows(
                 IllegalArgumentException.class, () -> new DirectoryEntry.Directory(name, 0, Instant.EPOCH, -1, root));
         assertThrows(IllegalArgumentException.class, () -> new DirectoryEntry.Tree(name, Instant.EPOCH, -1, root));

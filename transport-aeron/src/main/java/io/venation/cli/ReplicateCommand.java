@@ -189,7 +189,8 @@ public final class ReplicateCommand implements VenationCommand {
                                 new TransferSource.Files(from),
                                 suite),
                         driver.newIdleStrategy(),
-                        progress);
+                        progress,
+                        console);
             }
         }
     }

@@ -212,7 +212,8 @@ public final class SendCommand implements VenationCommand {
             final TransferSummary summary = SendRunner.run(
                     agent.apply(SessionContext.of(driver.aeron(), options.kernels(), nodes)),
                     driver.newIdleStrategy(),
-                    progress);
+                    progress,
+                    console);
             return TransferReport.print(
                     console,
                     TransferReport.name(summary) + " sent to " + summary.peer() + ": ",

@@ -19,9 +19,12 @@ final class SendRunner {
      * @param agent    the agent; the method closes it.
      * @param idle     of its thread.
      * @param progress receives the number of bytes sent.
+     * @param console  prints the warnings.
      * @return the result of the transfer, a failure if the process was interrupted.
      */
-    static TransferSummary run(final SendAgent agent, final IdleStrategy idle, final Progress progress) {
+    static TransferSummary run(
+            final SendAgent agent, final IdleStrategy idle, final Progress progress, final Console console) {
+        agent.onWarning(console::error);
         try (AgentRunner runner = new AgentRunner(idle, EmbeddedDriver::logError, null, agent)) {
             AgentRunner.startOnThread(runner, Thread.ofPlatform().daemon().factory());
             while (agent.summary() == null && Interruption.pause(POLL_NS)) {

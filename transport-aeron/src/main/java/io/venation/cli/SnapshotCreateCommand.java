@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -81,15 +82,22 @@ final class SnapshotCreateCommand extends SingleStoreCommand {
                 snapshots.requireFree(name);
             }
             final long before = store.frameCount();
-            final Digest object = files.isPresent()
-                    ? files.get().run(store).root()
-                    : root.resolve(store, kernels(), suite).root();
+            final Digest object;
+            final OptionalInt mode;
+            if (files.isPresent()) {
+                object = files.get().run(store).root();
+                mode = files.get().topMode();
+            } else {
+                final StoredPath.Target stored = root.resolve(store, kernels(), suite);
+                object = stored.root();
+                mode = stored.mode();
+            }
             if (files.isEmpty() && store instanceof final DistributedCAM network && !network.offer(object)) {
                 throw new CommandFailure(object + ": a frame is missing");
             }
             snapshot = isReplacing
-                    ? snapshots.replace(name, object, Instant.now())
-                    : snapshots.create(name, object, Instant.now());
+                    ? snapshots.replace(name, object, mode, Instant.now())
+                    : snapshots.create(name, object, mode, Instant.now());
             if (store instanceof final DistributedCAM network) {
                 text = NetworkUpload.report(network, counts);
             } else {

@@ -51,10 +51,11 @@ final class SnapshotDiffCommand extends SingleStoreCommand {
             final StoredPath.Target second = after.resolve(store, kernels(), suite);
             final VerifyingSource source = new VerifyingSource(store, kernels(), suite.digestAlgorithm());
             trees = new TreeDiff(source, source);
-            if (first.kind() == RootKind.DIRECTORY && second.kind() == RootKind.DIRECTORY) {
-                final DirectoryReader reader = DirectoryReader.verifying(store, kernels(), suite.digestAlgorithm());
-                new DirectoryDiff(reader, reader, limits.limits()).compare(first.root(), second.root(), this::print);
-            } else if (!first.root().equals(second.root())) {
+            final boolean areDirectories = first.kind() == RootKind.DIRECTORY && second.kind() == RootKind.DIRECTORY;
+            final boolean hasOtherMode = first.mode().isPresent()
+                    && second.mode().isPresent()
+                    && !first.mode().equals(second.mode());
+            if (hasOtherMode || (!areDirectories && !first.root().equals(second.root()))) {
                 print(
                         ".",
                         null,
@@ -64,6 +65,10 @@ final class SnapshotDiffCommand extends SingleStoreCommand {
                 if (first.kind() == RootKind.TREE && second.kind() == RootKind.TREE) {
                     printEntries(".", first.root(), second.root());
                 }
+            }
+            if (areDirectories) {
+                final DirectoryReader reader = DirectoryReader.verifying(store, kernels(), suite.digestAlgorithm());
+                new DirectoryDiff(reader, reader, limits.limits()).compare(first.root(), second.root(), this::print);
             }
             return VenationMain.EXIT_OK;
         });

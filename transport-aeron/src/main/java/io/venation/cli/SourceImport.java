@@ -3,6 +3,7 @@ package io.venation.cli;
 import io.venation.file.FileTreeImporter;
 import io.venation.file.FileTreeScan;
 import io.venation.file.SourcePaths;
+import io.venation.object.ObjectLayout;
 import io.venation.object.ObjectWriter;
 import io.venation.store.MappedFrameStore;
 import io.venation.store.RootedStore;
@@ -11,6 +12,7 @@ import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 
 /** Stores a file, a directory or standard input for the commands that take a PATH. */
@@ -26,6 +28,7 @@ final class SourceImport {
     private final Optional<Path> source;
 
     private final long totalBytes;
+    private OptionalInt topMode = OptionalInt.empty();
 
     /** Checks the source. The store need not exist yet. */
     SourceImport(final SingleStoreCommand command, final Path path) throws IOException {
@@ -52,9 +55,7 @@ final class SourceImport {
     FileTreeImporter.Stored run(final RootedStore store) throws IOException {
         final long before = store.position();
         try (Progress progress = Progress.of(command.console(), "stored", totalBytes, command.json())) {
-            return source.isPresent()
-                    ? new FileTreeImporter(store, progress).put(source.get())
-                    : putInput(store, progress);
+            return source.isPresent() ? putFiles(store, progress) : putInput(store, progress);
         } catch (final IOException | RuntimeException e) {
             try {
                 if (store instanceof final MappedFrameStore local) {
@@ -65,6 +66,19 @@ final class SourceImport {
             }
             throw e;
         }
+    }
+
+    /** Returns the mode of the source after {@link #run}. Standard input has none. */
+    OptionalInt topMode() {
+        return topMode;
+    }
+
+    private FileTreeImporter.Stored putFiles(final RootedStore store, final Progress progress) {
+        final FileTreeImporter importer =
+                new FileTreeImporter(store, progress, ObjectLayout.EXTENDED_VERSION, command.console()::error);
+        final FileTreeImporter.Stored stored = importer.put(source.orElseThrow());
+        topMode = OptionalInt.of(importer.topMode());
+        return stored;
     }
 
     private FileTreeImporter.Stored putInput(final RootedStore store, final Progress progress) throws IOException {

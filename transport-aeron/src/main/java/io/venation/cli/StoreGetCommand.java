@@ -32,7 +32,8 @@ class StoreGetCommand extends SingleStoreCommand {
             index = "1",
             paramLabel = "TARGET",
             converter = PathArgument.Target.class,
-            description = "File or directory to write. A directory must be new or empty.")
+            description = "File or directory to write. A directory must be new or empty. If no snapshot or"
+                    + " directory has recorded its mode, only you can access it.")
     private Path target;
 
     @Mixin
@@ -62,9 +63,10 @@ class StoreGetCommand extends SingleStoreCommand {
             files.open(object.root());
         }
         try (Progress progress = Progress.of(console(), "written", isDirectory ? -1 : files.length(), json())) {
-            final FileTreeRestorer restorer = new FileTreeRestorer(files, directories, limits.limits(), progress);
+            final FileTreeRestorer restorer =
+                    new FileTreeRestorer(files, directories, limits.limits(), progress, console()::error);
             if (isDirectory) {
-                return restorer.restoreDirectory(object.root(), SourcePaths.target(target));
+                return restorer.restoreDirectory(object.root(), object.mode(), SourcePaths.target(target));
             }
             final byte[] name = path.names().isEmpty()
                     ? new byte[0]

@@ -52,7 +52,7 @@ record StoredPath(String text, String object, List<ByteName> names) {
         }
     }
 
-    /** Represents the object at the end of a path. A file in a directory has the permission bits of its entry. */
+    /** Represents the object at the end of a path. It has a mode if its directory or snapshot has recorded one. */
     record Target(RootKind kind, Digest root, OptionalInt mode) {
         Target(final RootKind kind, final Digest root) {
             this(kind, root, OptionalInt.empty());
@@ -68,11 +68,13 @@ record StoredPath(String text, String object, List<ByteName> names) {
     /** Finds the object at the end of the path. A snapshot stands for the object of which it was made. */
     Target resolve(final StoreView store, final FrameKernels kernels, final Suite suite) {
         Target target = object(store, kernels, suite);
-        if (target.kind == RootKind.DIRECTORY) {
-            final Snapshot snapshot = Snapshots.read(store, kernels, suite.digestAlgorithm(), target.root);
-            target = snapshot == null ? target : new Target(snapshot.kind(), snapshot.root());
-        }
         final DirectoryReader reader = DirectoryReader.verifying(store, kernels, suite.digestAlgorithm());
+        if (target.kind == RootKind.DIRECTORY) {
+            final Snapshot snapshot = Snapshots.read(reader, target.root);
+            target = snapshot == null
+                    ? target
+                    : new Target(snapshot.kind(), snapshot.root(), Snapshots.topMode(reader, snapshot));
+        }
         for (final ByteName name : names) {
             if (target.kind != RootKind.DIRECTORY) {
                 throw new CommandFailure(text + ": " + RawPath.printable(name.bytes()) + " is not in a directory");
@@ -82,7 +84,8 @@ record StoredPath(String text, String object, List<ByteName> names) {
                 case null -> throw new CommandFailure(text + ": no such file or directory");
                 case final DirectoryEntry.File file ->
                     new Target(RootKind.FILE, file.root(), OptionalInt.of(file.mode()));
-                case final DirectoryEntry.Directory inner -> new Target(RootKind.DIRECTORY, inner.root());
+                case final DirectoryEntry.Directory inner ->
+                    new Target(RootKind.DIRECTORY, inner.root(), OptionalInt.of(inner.mode()));
                 case final DirectoryEntry.Tree tree -> new Target(RootKind.TREE, tree.root());
                 case DirectoryEntry.Link _ ->
                     throw new CommandFailure(text + ": is a symbolic link. Use its directory instead");

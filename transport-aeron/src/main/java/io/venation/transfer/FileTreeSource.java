@@ -3,14 +3,20 @@ package io.venation.transfer;
 import io.venation.file.FileTreeImporter;
 import io.venation.receipt.Digest;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** Converts a file or directory to an object while it is sent. One thread: the sending agent. */
 final class FileTreeSource implements ObjectSource {
     private final FileTreeImporter storer;
 
-    FileTreeSource(final OfferWindow window, final Path source, final LongConsumer progress) {
-        storer = new FileTreeImporter(window, progress);
+    FileTreeSource(
+            final OfferWindow window,
+            final Path source,
+            final LongConsumer progress,
+            final int highestVersion,
+            final Consumer<String> onWarning) {
+        storer = new FileTreeImporter(window, progress, highestVersion, onWarning);
         storer.begin(source);
     }
 

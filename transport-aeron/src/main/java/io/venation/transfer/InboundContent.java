@@ -48,6 +48,11 @@ interface InboundContent extends AutoCloseable {
 
     long fileCount();
 
+    /** Returns the number of directories on which the system has not set sticky or setgid. */
+    default long refusedModeCount() {
+        return 0;
+    }
+
     /** Returns the number of frames that were offered and not needed. */
     long sharedCount();
 

@@ -78,7 +78,8 @@ final class InboundFiles implements InboundContent {
                 final DirectoryBeginDecoder message =
                         new DirectoryBeginDecoder().wrap(buffer, offset, blockLength, version);
                 requireNoFile();
-                target.makeDirectory(path(message.pathLength(), message::getPath));
+                target.makeDirectory(
+                        path(message.pathLength(), message::getPath), announcedMode(session, message.mode()));
             }
             case FileBeginDecoder.TEMPLATE_ID ->
                 onFileBegin(new FileBeginDecoder().wrap(buffer, offset, blockLength, version));
@@ -98,7 +99,7 @@ final class InboundFiles implements InboundContent {
                 requireNoFile();
                 target.deferDirectory(
                         path(message.pathLength(), message::getPath),
-                        message.mode() & 0777,
+                        message.mode(),
                         modified(message.modifiedSeconds(), message.modifiedNanos()));
             }
             case FileCheckDecoder.TEMPLATE_ID ->
@@ -107,6 +108,11 @@ final class InboundFiles implements InboundContent {
                 onTransferEnd(new TransferEndDecoder().wrap(buffer, offset, blockLength, version));
             default -> throw InboundTransfer.unexpected(header);
         }
+    }
+
+    /** Returns the mode that precedes the contents of a directory. An older sender announces none, which limits nothing. */
+    static int announcedMode(final Session session, final int field) {
+        return session.version() >= TransferProtocol.MODES_VERSION ? field : 0777;
     }
 
     private static byte[] path(final int length, final ControlText.Getter getter) {
@@ -179,7 +185,7 @@ final class InboundFiles implements InboundContent {
         }
         fileCount++;
         byteCount += file.length();
-        committer.commit(file, message.mode() & 0777, modified(message.modifiedSeconds(), message.modifiedNanos()));
+        committer.commit(file, message.mode(), modified(message.modifiedSeconds(), message.modifiedNanos()));
         file = null;
     }
 
@@ -265,6 +271,11 @@ final class InboundFiles implements InboundContent {
     @Override
     public long fileCount() {
         return fileCount;
+    }
+
+    @Override
+    public long refusedModeCount() {
+        return target.refusedModeCount();
     }
 
     @Override

@@ -126,11 +126,12 @@ final class InboundTransfer implements SessionHandler {
 
     private void onRequest(final TransferRequestDecoder request) throws IOException {
         name = ControlText.bytes(request.nameLength(), RawPath.LENGTH_LIMIT, request::getName);
+        final int mode = InboundFiles.announcedMode(session, request.mode());
         content = switch (options.target()) {
             case final ReceiveOptions.Folder folder -> {
                 final boolean isFile = isFile(request);
                 session.requireAllowed(Permission.Kind.SEND, folder.root().toString());
-                yield files(folder.root(), isFile ? folder.fileName() : new byte[0], isFile, null);
+                yield files(folder.root(), isFile ? folder.fileName() : new byte[0], isFile, mode, null);
             }
             case final ReceiveOptions.Inbox inbox -> {
                 final boolean isFile = isFile(request);
@@ -141,7 +142,12 @@ final class InboundTransfer implements SessionHandler {
                 }
                 final byte[] source = new byte[FrameKernels.DIGEST_LENGTH];
                 request.getSource(source, 0, source.length);
-                yield files(inbox.root(), name, isFile, new SourceMark(source, request.overwrites() == BooleanType.T));
+                yield files(
+                        inbox.root(),
+                        name,
+                        isFile,
+                        mode,
+                        new SourceMark(source, request.overwrites() == BooleanType.T));
             }
             case final ReceiveOptions.Store store -> {
                 session.requireAllowed(Permission.Kind.STORE_WRITE, "");
@@ -166,12 +172,13 @@ final class InboundTransfer implements SessionHandler {
         };
     }
 
-    private InboundContent files(final Path root, final byte[] top, final boolean isFile, final SourceMark origin)
+    private InboundContent files(
+            final Path root, final byte[] top, final boolean isFile, final int mode, final SourceMark origin)
             throws IOException {
         final TargetFileTree target = new TargetFileTree(root, top, isFile, origin);
         try {
             if (!isFile) {
-                target.begin();
+                target.begin(mode);
             }
         } catch (final IOException | RuntimeException e) {
             CloseHelper.quietClose(target);
@@ -229,7 +236,11 @@ final class InboundTransfer implements SessionHandler {
         }
         frames.commit();
         final byte[] head = frames.chainHead();
-        session.out().begin(new CompleteEncoder()).frameCount(frames.count()).putChainHead(head, 0, head.length);
+        session.out()
+                .begin(new CompleteEncoder())
+                .frameCount(frames.count())
+                .refusedModeCount(content.refusedModeCount())
+                .putChainHead(head, 0, head.length);
         session.out().end();
         session.finish();
         return 1;

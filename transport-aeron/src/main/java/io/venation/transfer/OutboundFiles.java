@@ -13,6 +13,7 @@ import io.venation.codec.transfer.TransferEndEncoder;
 import io.venation.file.FileState;
 import io.venation.file.FileTreeWalk;
 import io.venation.file.RawPath;
+import io.venation.file.internal.CopiedModes;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
@@ -28,6 +29,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 
 /**
@@ -46,6 +48,7 @@ final class OutboundFiles implements OutboundContent {
     private final boolean rootIsFile;
     private final FileTreeWalk walk;
     private final SentFiles sent;
+    private final CopiedModes modes;
     /** Visits the files about which it asks the receiver; null when it has visited all. */
     private FileTreeWalk checkWalk;
 
@@ -80,12 +83,14 @@ final class OutboundFiles implements OutboundContent {
             final FrameOutput frames,
             final Path root,
             final SentFiles sent,
-            final FrameKernels kernels) {
+            final FrameKernels kernels,
+            final Consumer<String> onWarning) {
         this.session = session;
         this.frames = frames;
         this.root = root;
         rootIsFile = Files.isRegularFile(root);
         this.sent = sent;
+        modes = new CopiedModes(session.version() >= TransferProtocol.MODES_VERSION, onWarning);
         sent.begin();
         walk = new FileTreeWalk(root);
         if (!sent.isEmpty() && session.version() >= TransferProtocol.FILE_CHECK_VERSION) {
@@ -130,7 +135,7 @@ final class OutboundFiles implements OutboundContent {
             session.out()
                     .begin(fileCheck)
                     .length(state.size())
-                    .mode(state.mode())
+                    .mode(state.mode() & CopiedModes.FILE_BITS)
                     .modifiedSeconds(state.modified().getEpochSecond())
                     .modifiedNanos(state.modified().getNano())
                     .elapsedMillis(sent.elapsedMillis())
@@ -162,7 +167,9 @@ final class OutboundFiles implements OutboundContent {
         switch (walk.kind()) {
             case DIRECTORY_BEGIN -> {
                 if (relative.length > 0) {
-                    session.out().begin(directoryBegin).putPath(relative, 0, relative.length);
+                    final int mode = FileState.of(walk.place(), LinkOption.NOFOLLOW_LINKS)
+                            .mode();
+                    session.out().begin(directoryBegin).mode(mode).putPath(relative, 0, relative.length);
                     session.out().end();
                 }
             }
@@ -182,7 +189,7 @@ final class OutboundFiles implements OutboundContent {
                 final FileState state = FileState.of(walk.place());
                 session.out()
                         .begin(directoryEnd)
-                        .mode(state.mode())
+                        .mode(modes.ofDirectory(path, state.mode()))
                         .modifiedSeconds(state.modified().getEpochSecond())
                         .modifiedNanos(state.modified().getNano())
                         .putPath(relative, 0, relative.length);
@@ -271,7 +278,7 @@ final class OutboundFiles implements OutboundContent {
         session.out()
                 .begin(fileEnd)
                 .length(fileLength)
-                .mode(fileState.mode())
+                .mode(modes.ofFile(file, fileState.mode()))
                 .modifiedSeconds(fileState.modified().getEpochSecond())
                 .modifiedNanos(fileState.modified().getNano())
                 .putHash(hash, 0, hash.length);

@@ -10,12 +10,14 @@ import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
+import io.venation.object.ObjectLayout;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.session.ControlText;
 import io.venation.session.Session;
 import io.venation.session.SessionException;
 import io.venation.store.FrameSource;
+import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 
 /**
@@ -54,19 +56,30 @@ final class OutboundObject implements OutboundContent {
             final FrameOutput frames,
             final TransferSource content,
             final FrameKernels kernels,
-            final DigestAlgorithm digestAlgorithm) {
+            final DigestAlgorithm digestAlgorithm,
+            final Consumer<String> onWarning) {
         this.session = session;
         this.frames = frames;
         isHashed = content instanceof TransferSource.Files;
+        final int highestVersion = session.version() >= TransferProtocol.MODES_VERSION
+                ? ObjectLayout.EXTENDED_VERSION
+                : ObjectLayout.VERSION;
         switch (content) {
             case final TransferSource.Files files -> {
                 window = new OfferWindow(kernels, digestAlgorithm, digest -> FrameSource.NOT_FOUND);
-                source = new FileTreeSource(window, files.path(), bytes -> byteCount = bytes);
+                source =
+                        new FileTreeSource(window, files.path(), bytes -> byteCount = bytes, highestVersion, onWarning);
             }
             case final TransferSource.StoredObject object -> {
                 window = new OfferWindow(kernels, digestAlgorithm, object.frames());
                 source = new StoredSource(
-                        window, object.frames(), object.root(), kernels, digestAlgorithm, bytes -> byteCount = bytes);
+                        window,
+                        object.frames(),
+                        object.root(),
+                        kernels,
+                        digestAlgorithm,
+                        bytes -> byteCount = bytes,
+                        highestVersion);
             }
         }
     }

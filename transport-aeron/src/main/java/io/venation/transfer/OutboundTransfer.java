@@ -11,8 +11,10 @@ import io.venation.codec.transfer.SourceKind;
 import io.venation.codec.transfer.TargetKind;
 import io.venation.codec.transfer.TransferReplyDecoder;
 import io.venation.codec.transfer.TransferRequestEncoder;
+import io.venation.file.FileState;
 import io.venation.file.RawPath;
 import io.venation.file.SourcePaths;
+import io.venation.file.internal.CopiedModes;
 import io.venation.hashing.FrameKernels;
 import io.venation.receipt.Suite;
 import io.venation.seal.FrameSealer;
@@ -23,9 +25,11 @@ import io.venation.session.SessionException;
 import io.venation.session.SessionHandler;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
@@ -45,6 +49,7 @@ final class OutboundTransfer implements SessionHandler {
     private FrameOutput frames;
 
     private final SentFiles sent;
+    private final Consumer<String> onWarning;
     private final OfferReplyDecoder offerReply = new OfferReplyDecoder();
     /** Null before the receiver's reply. */
     private volatile OutboundContent content;
@@ -58,12 +63,14 @@ final class OutboundTransfer implements SessionHandler {
             final SessionEndpoint endpoint,
             final TransferSource source,
             final Suite suite,
-            final SentFiles sent) {
+            final SentFiles sent,
+            final Consumer<String> onWarning) {
         this.context = context;
         this.endpoint = endpoint;
         this.source = source;
         this.suite = suite;
         this.sent = sent;
+        this.onWarning = onWarning;
         session = new ClientSession(context, TransferProtocol.PROTOCOL, endpoint, suite, this);
     }
 
@@ -80,18 +87,29 @@ final class OutboundTransfer implements SessionHandler {
         switch (source) {
             case final TransferSource.Files files -> {
                 final byte[] digest = SourcePaths.digest(files.path());
-                request.sourceKind(Files.isRegularFile(files.path()) ? SourceKind.FILE : SourceKind.DIRECTORY)
+                final boolean isFile = Files.isRegularFile(files.path());
+                request.sourceKind(isFile ? SourceKind.FILE : SourceKind.DIRECTORY)
+                        .mode(isFile ? 0 : mode(files.path()))
                         .overwrites(files.overwrites() ? BooleanType.T : BooleanType.F)
                         .putSource(digest, 0, digest.length)
                         .putName(files.name(), 0, files.name().length);
             }
             case TransferSource.StoredObject _ ->
                 request.sourceKind(SourceKind.OBJECT)
+                        .mode(0)
                         .overwrites(BooleanType.F)
                         .putSource(new byte[FrameKernels.DIGEST_LENGTH], 0, FrameKernels.DIGEST_LENGTH)
                         .putName(new byte[0], 0, 0);
         }
         session.out().end();
+    }
+
+    private static int mode(final Path directory) {
+        try {
+            return FileState.of(directory).mode();
+        } catch (final IOException e) {
+            throw new SessionException(InboundTransfer.named(e), e);
+        }
     }
 
     @Override
@@ -138,11 +156,11 @@ final class OutboundTransfer implements SessionHandler {
 
     private OutboundContent content(final TransferReplyDecoder reply) {
         if (reply.targetKind() == TargetKind.OBJECT) {
-            return new OutboundObject(session, frames, source, context.kernels(), suite.digestAlgorithm());
+            return new OutboundObject(session, frames, source, context.kernels(), suite.digestAlgorithm(), onWarning);
         }
         return switch (source) {
             case final TransferSource.Files files ->
-                new OutboundFiles(session, frames, files.path(), sent, context.kernels());
+                new OutboundFiles(session, frames, files.path(), sent, context.kernels(), onWarning);
             case TransferSource.StoredObject _ ->
                 throw new SessionException(session.peer() + " does not store objects: start it with --store DIR");
         };
@@ -156,6 +174,9 @@ final class OutboundTransfer implements SessionHandler {
                     FailureCode.PROTOCOL_VIOLATION,
                     "the receiver confirmed chain head " + HexFormat.of().formatHex(head) + " over "
                             + message.frameCount() + " frames, which differs from the sent frames");
+        }
+        if (session.version() >= TransferProtocol.MODES_VERSION && message.refusedModeCount() > 0) {
+            onWarning.accept(CopiedModes.refusedBits(message.refusedModeCount()));
         }
         session.finish();
     }

@@ -74,6 +74,11 @@ final class ReceiptFile implements AutoCloseable {
         channel.force(true);
         channel.close();
         Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
+        if (Files.isReadable(directory.place())) {
+            try (FileChannel parent = FileChannel.open(directory.place())) {
+                parent.force(true);
+            }
+        }
     }
 
     @Override

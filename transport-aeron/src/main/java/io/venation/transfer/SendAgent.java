@@ -1,9 +1,11 @@
 package io.venation.transfer;
 
 import io.aeron.exceptions.AeronException;
+import io.venation.file.internal.CopiedModes;
 import io.venation.receipt.Suite;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.concurrent.Agent;
@@ -28,6 +30,7 @@ public final class SendAgent implements Agent, AutoCloseable {
     private final long patienceNs;
     private final Consumer<String> onInterrupted;
 
+    private Consumer<String> onWarning = CopiedModes::log;
     private volatile OutboundTransfer transfer;
     private volatile TransferSummary summary;
     /** Result of the session that was interrupted last; null while there is a receiver. */
@@ -79,7 +82,20 @@ public final class SendAgent implements Agent, AutoCloseable {
         this.onInterrupted = onInterrupted;
         leftNs = patienceNs;
         sent = new SentFiles(context);
-        transfer = new OutboundTransfer(context, endpoint, source, suite, sent);
+        transfer = new OutboundTransfer(context, endpoint, source, suite, sent, this::warn);
+    }
+
+    /**
+     * Passes warnings to a consumer instead of the log. Call this before the first turn.
+     *
+     * @param consumer receives a line on the agent's thread if entries lose bits of their modes.
+     */
+    public void onWarning(final Consumer<String> consumer) {
+        onWarning = Objects.requireNonNull(consumer, "consumer");
+    }
+
+    private void warn(final String warning) {
+        onWarning.accept(warning);
     }
 
     @Override
@@ -136,7 +152,7 @@ public final class SendAgent implements Agent, AutoCloseable {
         retriedNs = nowNs;
         transfer.close();
         try {
-            transfer = new OutboundTransfer(context, endpoint, source, suite, sent);
+            transfer = new OutboundTransfer(context, endpoint, source, suite, sent, this::warn);
         } catch (final AeronException e) {
             // this host may have no network at the moment
         }

@@ -17,6 +17,9 @@ final class TransferProtocol {
     /** The receiver answers questions about files from this version on. */
     static final int FILE_CHECK_VERSION = 2;
 
+    /** From this version on, a directory's mode precedes its contents and has sticky and setgid, and objects can have nodes of version 2. */
+    static final int MODES_VERSION = 3;
+
     /** Largest number of frames in an Offer. */
     static final int OFFER_LIMIT = 128;
 

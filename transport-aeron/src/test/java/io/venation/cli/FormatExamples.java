@@ -73,6 +73,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -199,6 +200,10 @@ final class FormatExamples {
         final Digest snapshot = new SnapshotWriter(store, kernels, Suite.DEFAULT.digestAlgorithm())
                 .create("monday", hello, ReleaseRecorder.TIME)
                 .digest();
+        final Digest withMode = new SnapshotWriter(store, kernels, Suite.DEFAULT.digestAlgorithm())
+                .create("spool", new DirectoryWriter(store).finish(), OptionalInt.of(01777), ReleaseRecorder.TIME)
+                .digest();
+        add("snapshot-with-mode", frame(store, withMode, memory));
         add("short-file", frame(store, hello, memory));
         add("long-file", frame(store, file(store, noise(30_000)), memory));
         add("snapshot", frame(store, snapshot, memory));

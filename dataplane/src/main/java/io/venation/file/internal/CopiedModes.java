@@ -1,0 +1,93 @@
+package io.venation.file.internal;
+
+import io.venation.file.RawPath;
+import java.nio.file.Path;
+import java.util.StringJoiner;
+import java.util.function.Consumer;
+
+/** Chooses the mode of a copy, and reports the bits that it drops. A copy never permits more than its source. */
+public final class CopiedModes {
+    /** The bits that the copy of a file keeps. Setuid and setgid would grant the rights of the copy's owner. */
+    public static final int FILE_BITS = 0777;
+    /** The bits that the copy of a directory keeps. */
+    public static final int DIRECTORY_BITS = 03777;
+    /** In a directory with this bit, users can delete only their own entries. */
+    public static final int STICKY = 01000;
+
+    private static final int SETUID = 04000;
+    private static final int SETGID = 02000;
+    private static final int NOT_OWNER = 0077;
+    private static final int NOT_OWNER_WRITE = 0022;
+    private static final String NO_OWNER = "a copy does not keep the owner";
+
+    private final boolean hasDirectoryBits;
+    private final Consumer<String> onWarning;
+
+    /**
+     * Creates the rules for one target.
+     *
+     * @param hasDirectoryBits whether the target's format has sticky and setgid.
+     * @param onWarning        receives one line for each entry that loses a bit.
+     */
+    public CopiedModes(final boolean hasDirectoryBits, final Consumer<String> onWarning) {
+        this.hasDirectoryBits = hasDirectoryBits;
+        this.onWarning = onWarning;
+    }
+
+    /** Logs a warning for a caller that has no consumer of its own. */
+    public static void log(final String warning) {
+        System.getLogger("io.venation.file").log(System.Logger.Level.WARNING, warning);
+    }
+
+    /** Returns the mode for the copy of a file. */
+    public int ofFile(final Path path, final int mode) {
+        final String reason = (mode & (SETUID | SETGID)) == 0 ? "only directories keep this bit" : NO_OWNER;
+        return report(path, mode, mode & FILE_BITS, reason);
+    }
+
+    /** Returns the mode for the copy of a directory. */
+    public int ofDirectory(final Path path, final int mode) {
+        final int kept = report(path, mode, mode & DIRECTORY_BITS, NO_OWNER);
+        return hasDirectoryBits
+                ? kept
+                : report(path, kept, plain(kept), "the receiver has an older version. Upgrade Venation there");
+    }
+
+    /** Returns only the permission bits of a directory. Without sticky, other users who can write could delete any file, so they cannot. */
+    public static int plain(final int mode) {
+        return mode & FILE_BITS & ~((mode & STICKY) == 0 ? 0 : NOT_OWNER_WRITE);
+    }
+
+    /** Returns the mode of an existing directory without the rights that a source denies to other users. */
+    public static int narrowed(final int existing, final int source) {
+        return (existing & (source | ~NOT_OWNER)) | (source & STICKY);
+    }
+
+    /** Returns the warning for directories on which a file system has not set sticky or setgid. */
+    public static String refusedBits(final long directoryCount) {
+        return "sticky or setgid dropped from " + directoryCount + (directoryCount == 1 ? " directory" : " directories")
+                + ": the target's file system lacks these bits, or the user is not in the directory's group";
+    }
+
+    private int report(final Path path, final int mode, final int kept, final String reason) {
+        if (kept != mode) {
+            onWarning.accept("%s: %s dropped (mode %03o becomes %03o), because %s"
+                    .formatted(RawPath.printable(path), names(mode & ~kept), mode, kept, reason));
+        }
+        return kept;
+    }
+
+    private static String names(final int bits) {
+        final StringJoiner names = new StringJoiner(" and ");
+        if ((bits & SETUID) != 0) {
+            names.add("setuid");
+        }
+        if ((bits & SETGID) != 0) {
+            names.add("setgid");
+        }
+        if ((bits & STICKY) != 0) {
+            names.add("sticky");
+        }
+        return names.toString();
+    }
+}

@@ -1,0 +1,59 @@
+package io.venation.object;
+
+import io.venation.frame.OffHeap;
+
+/**
+ * Defines the attributes that can follow a directory entry. They contain no references to frames, so a reader can skip types that it does
+ * not know.
+ *
+ * <pre>
+ *   +------------------------+---------+-----------+-------+---------+-----------+-------+
+ *   | length of the rest u16 | type u8 | length u8 | value | type u8 | length u8 | value | ...
+ *   +------------------------+---------+-----------+-------+---------+-----------+-------+
+ * </pre>
+ *
+ * <p>Any thread; allocates nothing.
+ */
+final class EntryAttributes {
+    /** This bit of the mode field is set if the entry has attributes. */
+    static final int PRESENT = 0x8000;
+    /** Most bytes of the attributes of one entry, with their length field. */
+    static final int MAX_LENGTH = 1_024;
+
+    private static final int HEADER_LENGTH = 2;
+
+    private EntryAttributes() {}
+
+    private static boolean arePresent(final long entry) {
+        return (OffHeap.getU16(entry + ObjectLayout.ENTRY_MODE_OFFSET) & PRESENT) != 0;
+    }
+
+    /** Returns the bytes of an entry's attributes, with their length field; 0 if it has none. */
+    static int length(final long entry) {
+        return arePresent(entry) ? Short.BYTES + OffHeap.getU16(entry + ObjectLayout.entryAttributesOffset(entry)) : 0;
+    }
+
+    /**
+     * Checks that the attributes fill their length exactly, and that their types ascend from 1.
+     *
+     * @param entry absolute address of an entry whose other parts are checked.
+     * @param room  bytes from there to the end of the frame.
+     */
+    static boolean areValid(final long entry, final int room) {
+        if (!arePresent(entry)) {
+            return true;
+        }
+        final long start = ObjectLayout.entryAttributesOffset(entry);
+        if (start + Short.BYTES > room || length(entry) > Math.min(MAX_LENGTH, room - start)) {
+            return false;
+        }
+        final long end = entry + start + length(entry);
+        long attribute = entry + start + Short.BYTES;
+        int lastType = 0;
+        while (attribute + HEADER_LENGTH <= end && OffHeap.getU8(attribute) > lastType) {
+            lastType = OffHeap.getU8(attribute);
+            attribute += HEADER_LENGTH + (long) OffHeap.getU8(attribute + 1);
+        }
+        return attribute == end && lastType > 0;
+    }
+}
