@@ -9,6 +9,8 @@ import io.venation.receipt.ReceiptLayout;
 import io.venation.security.KeyDirectory;
 import io.venation.security.TrustedNode;
 import io.venation.store.StoreFiles;
+import io.venation.store.internal.PrivateFiles;
+import io.venation.tuning.internal.UserDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -17,19 +19,17 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Contains everything of a node that must survive a restart. Only its owner can read the secrets.
+ * Contains everything of a node that must survive a restart. Only its owner can read a new one.
  *
  * <pre>
  *   keys/              the key of the node and the trusted nodes, see {@link KeyDirectory}
@@ -37,6 +37,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   keys/joined        the join lines with which the node has joined; empty at a founder
  *   keys/epoch         last epoch of the ledger in which the node was a member
  *   keys/voted         id of the ledger, and the node id with which this node has voted there
+ *   keys/signed, signed   two copies of the last states of the ledger that the node has signed
  *   ledger/            logs and state of the ledger
  *   frames/            frames that the node stores for the network
  *   network            how the network began, and the id with which this node has joined it
@@ -49,7 +50,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   lock               locked by the system while the node runs
  * </pre>
  *
- * <p>A named ledger has its own {@code keys/epoch}, {@code keys/voted}, {@code ledger/}, {@code epochs}, {@code consensus} and
+ * <p>A named ledger has its own {@code keys/epoch}, {@code keys/voted}, {@code signed}, {@code ledger/}, {@code epochs}, {@code consensus} and
  * {@code evidence/}. Their names end
  * with its name and the start of its id, for example {@code ledger-paris-5f1c09a2b7e3d481/}.
  *
@@ -68,15 +69,12 @@ public final class NodeDirectory {
     private static final String EVIDENCE = "evidence";
     private static final String ADDRESS = "address";
     private static final String ENTRY = "entry";
-    private static final String LOCK = "lock";
+    private static final String LOCK = PrivateFiles.LOCK;
     private static final int KEY_LENGTH = 32;
     /** Digits of the id of a ledger in the names of its files. */
     private static final int ID_LENGTH = 16;
     /** Bytes before a state or a change: its length and its hash. */
     static final int RECORD_HEADER_LENGTH = Integer.BYTES + ReceiptLayout.DIGEST_LENGTH;
-
-    private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     /** Directories of the nodes in this process. */
     private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
@@ -136,14 +134,11 @@ public final class NodeDirectory {
     /**
      * Returns the directory that commands use by default.
      *
-     * @return {@code venation/node} in {@code $XDG_DATA_HOME}, or in {@code ~/.local/share} if that is not set.
+     * @return {@code venation/node} in {@code $XDG_DATA_HOME}, or in {@code $HOME/.local/share} if that is not set.
+     *     A node that exists only below {@code user.home} is used there.
      */
     public static Path defaultPath() {
-        final String data = System.getenv("XDG_DATA_HOME");
-        final Path base = data != null && data.startsWith("/")
-                ? Path.of(data)
-                : Path.of(System.getProperty("user.home"), ".local/share");
-        return base.resolve("venation/node");
+        return UserDirectory.DATA.find("venation/node", "keys/key.p12");
     }
 
     /**
@@ -201,7 +196,7 @@ public final class NodeDirectory {
      * @throws IOException if another process has it, or the directory cannot be made.
      */
     AutoCloseable lock() throws IOException {
-        Files.createDirectories(path, OWNER_ONLY);
+        prepare();
         final Path directory = path.toRealPath();
         if (!LOCKED.add(directory)) { // the system's lock ends when this process closes any channel of the file
             throw isRunning();
@@ -220,9 +215,27 @@ public final class NodeDirectory {
         }
     }
 
+    /** Makes the directory of a new node durable, and private unless it contains other files than the keys. */
+    private void prepare() throws IOException {
+        if (Files.exists(path.resolve(LOCK))) {
+            return;
+        }
+        if (Files.isDirectory(path) && isUnused()) {
+            PrivateFiles.claim(path, StoreFiles.PLAIN);
+        } else {
+            PrivateFiles.createDirectories(path);
+        }
+    }
+
+    private boolean isUnused() throws IOException {
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.allMatch(entry -> entry.equals(keysIn(path)) || entry.endsWith("lost+found"));
+        }
+    }
+
     private FileChannel lockFile() throws IOException {
-        final FileChannel channel =
-                FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        final FileChannel channel = FileChannel.open(
+                path.resolve(LOCK), Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE), PrivateFiles.FILE);
         try {
             if (channel.tryLock() != null) {
                 return channel;
@@ -361,7 +374,7 @@ public final class NodeDirectory {
      * @throws IOException if the directory cannot be written.
      */
     public void address(final String address) throws IOException {
-        Files.createDirectories(path, OWNER_ONLY);
+        prepare();
         replace(ADDRESS, (address + "\n").getBytes(StandardCharsets.US_ASCII));
     }
 
@@ -386,6 +399,11 @@ public final class NodeDirectory {
         new SecureRandom().nextBytes(made);
         replace(INVITATIONS, made);
         return made;
+    }
+
+    /** Returns the two copies of the record of the states that this node has signed, see {@link MemberFiles}. */
+    List<Path> signedCopies() {
+        return List.of(path.resolve("keys/signed" + suffix), path.resolve("signed" + suffix));
     }
 
     /** Returns the last epoch of the ledger in which this node was a member, or null. */
