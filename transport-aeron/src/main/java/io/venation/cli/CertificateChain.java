@@ -19,7 +19,6 @@ final class CertificateChain {
 
     private record Place(long epoch, long height) {}
 
-    private final MerkleHasher hasher = MerkleHasher.blake3();
     private final Map<Range, Digest> hashes = new HashMap<>();
     private final Map<Place, LedgerState> states = new HashMap<>();
     private String conflict;
@@ -52,10 +51,10 @@ final class CertificateChain {
         }
     }
 
-    private Digest root(final List<Digest> subtrees) {
+    private static Digest root(final List<Digest> subtrees) {
         Digest root = subtrees.getLast();
         for (int i = subtrees.size() - 2; i >= 0; i--) {
-            root = hasher.node(subtrees.get(i), root);
+            root = MerkleHasher.blake3().node(subtrees.get(i), root);
         }
         return root;
     }

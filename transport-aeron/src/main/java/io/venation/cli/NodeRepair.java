@@ -1,14 +1,19 @@
 package io.venation.cli;
 
+import io.venation.host.NodeClient;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.StateProof;
 import io.venation.security.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.agrona.IoUtil;
 
@@ -16,6 +21,8 @@ import org.agrona.IoUtil;
 final class NodeRepair {
     private static final long PATIENCE_NS = TimeUnit.MINUTES.toNanos(3);
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** Time for which {@link #signsIfNeeded} stops other members, and time in which they can then help the node to rejoin. */
+    private static final long PROBE_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final LedgerTrial trial;
     private final List<TriedNode> members;
@@ -28,6 +35,8 @@ final class NodeRepair {
 
     /** The first height that was certified after the restart, or 0. */
     private long firstHeight;
+    /** By member: since when it waits for its next probe. */
+    private final Map<TriedNode, Long> probedNs = new HashMap<>();
 
     /** Records the nodes before a fault. */
     NodeRepair(final LedgerTrial trial) throws IOException {
@@ -138,9 +147,51 @@ final class NodeRepair {
             final NodeId id = LedgerTrial.id(node);
             final StateProof own = node.client().state(false);
             if (own.state().height() >= firstHeight
-                    && (!epoch.members().contains(id.digest()) || hasSigned(id, own) || hasSigned(id, latest))) {
+                    && (!epoch.members().contains(id.digest())
+                            || hasSigned(id, own)
+                            || hasSigned(id, latest)
+                            || signsIfNeeded(node))) {
                 pending.remove(node);
             }
+        }
+    }
+
+    /** A certificate has only the fastest signatures. So this method briefly stops as many other members as the ledger tolerates. */
+    private boolean signsIfNeeded(final TriedNode node) throws IOException {
+        if (System.nanoTime() - probedNs.computeIfAbsent(node, _ -> System.nanoTime()) < PROBE_NS) {
+            return false;
+        }
+        final Object leader = node.status().get("leader");
+        final List<TriedNode> others = new ArrayList<>();
+        for (final TriedNode member : members) {
+            if (!member.equals(node) && !member.id().equals(leader)) {
+                others.add(member);
+            }
+        }
+        Collections.shuffle(others);
+        final List<TriedNode> stopped =
+                others.subList(0, (members.size() - 1) / (trial.trust() == Epoch.Trust.MEMBERS ? 2 : 3));
+        final NodeId id = LedgerTrial.id(node);
+        final NodeClient client = node.client();
+        final CompletableFuture<Boolean> result = new CompletableFuture<>();
+        try {
+            for (final TriedNode member : stopped) {
+                member.pause(true);
+            }
+            Thread.startVirtualThread(() -> {
+                try {
+                    result.complete(hasSigned(id, client.state(true)));
+                } catch (final IOException e) {
+                    result.complete(false);
+                }
+            });
+            return result.completeOnTimeout(false, PROBE_NS, TimeUnit.NANOSECONDS)
+                    .join();
+        } finally {
+            for (final TriedNode member : stopped) {
+                member.pause(false);
+            }
+            probedNs.remove(node);
         }
     }
 

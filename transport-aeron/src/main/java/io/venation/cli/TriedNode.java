@@ -50,12 +50,12 @@ final class TriedNode implements AutoCloseable {
         this.path = path;
         this.listen = listen;
         directory = NodeDirectory.withoutPassword(path);
-        disk = new FaultyDisk(path, path.resolve("older"), this::isOfTrial);
+        disk = new FaultyDisk(path, path.resolve("older"), this::isSpared);
     }
 
-    /** Returns whether the trial has put a file into the directory of the node. */
-    private boolean isOfTrial(final Path file) {
-        return path.relativize(file).getName(0).toString().matches("log|lie|older|messages-\\d+");
+    /** Returns whether a fault in a file would test nothing: the trial has written it, or the node has set it aside. */
+    private boolean isSpared(final Path file) {
+        return path.relativize(file).toString().matches("log|lie|older/.*|messages-\\d+|.*/(lost|damaged)-.*");
     }
 
     FaultyDisk disk() {

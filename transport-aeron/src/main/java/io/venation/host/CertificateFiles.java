@@ -5,6 +5,7 @@ import io.venation.ledger.Epoch;
 import io.venation.node.Message;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreFiles;
+import io.venation.store.internal.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -61,7 +62,7 @@ final class CertificateFiles implements AutoCloseable {
 
     private void open(final Epoch epoch) throws IOException {
         close();
-        Files.createDirectories(directory);
+        PrivateFiles.createDirectories(directory);
         deleteOld(epoch.number()); // first, because the disk can be full
         file = StoreFiles.open(
                 directory.resolve(epoch.number() + SUFFIX),

@@ -207,7 +207,9 @@ public final class KeyDirectory {
     private Set<NodeId> refused() throws IOException {
         final Set<NodeId> ids = new LinkedHashSet<>();
         if (exists(REFUSED)) {
-            for (final String line : Files.readAllLines(path.resolve(REFUSED))) {
+            for (final String line : new String(Files.readAllBytes(path.resolve(REFUSED)), UTF_8)
+                    .lines()
+                    .toList()) {
                 try {
                     if (!line.isBlank()) {
                         ids.add(NodeId.parse(line.strip()));
@@ -215,7 +217,10 @@ public final class KeyDirectory {
                 } catch (
                         final IllegalArgumentException
                                 e) { // nobody is trusted then, because the line can mean any node
-                    throw new IOException(path.resolve(REFUSED) + ": " + e.getMessage(), e);
+                    throw new IOException(
+                            path.resolve(REFUSED) + ": " + e.getMessage()
+                                    + ". Correct the line, or restore the file from a copy",
+                            e);
                 }
             }
         }
