@@ -448,6 +448,10 @@ public final class ConsensusClusters implements Clusters, Protocol {
         public void open(final Position position, final byte[] state) {
             if (state.length > 0) {
                 final LedgerState last = LedgerState.parse(state);
+                if (!ledger.get().hasStored(last)) {
+                    lost = position;
+                    return;
+                }
                 try {
                     ledger.get().resume(epoch, last);
                     saved = last;

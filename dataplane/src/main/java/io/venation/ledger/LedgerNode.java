@@ -144,7 +144,16 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         states.start();
         provisionalWrites = newProvisionalWrites(protocol, states, client);
         provisionalWrites.start();
+        repeatVote();
         repeat();
+    }
+
+    /** A node records certificates only once a second. With the last votes, the members make the last one again, even without their logs. */
+    private void repeatVote() {
+        final LedgerState last = clusters.lastSigned(protocol.history().latest());
+        if (last != null && last.isAfter(protocol.state()) && states.isPinned(last.stateRoot())) {
+            clusters.force(() -> protocol.sign(last, null));
+        }
     }
 
     private void repeat() {
@@ -255,6 +264,16 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
     }
 
     /**
+     * Returns whether the store has a whole state. If it has lost a part of it, the root can still be there.
+     *
+     * @param state of the ledger.
+     * @return true if the state is pinned.
+     */
+    public boolean hasStored(final LedgerState state) {
+        return states.isPinned(state.stateRoot());
+    }
+
+    /**
      * Ends a block of the log. Members that do not trust each other call this method instead of {@link #tick}.
      *
      * @param epoch of which this node is a member.
@@ -281,6 +300,10 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
                 .map(proof -> proof.state().stateRoot())
                 .collect(Collectors.toSet());
         members.all().forEach(member -> member.machine().states().forEach(state -> needed.add(state.stateRoot())));
+        final LedgerState signed = clusters.lastSigned(protocol.history().latest());
+        if (signed != null && signed.isAfter(localState())) {
+            needed.add(signed.stateRoot()); // it can have a certificate that this node does not know
+        }
         needed.addAll(members.otherStates());
         needed.addAll(clusters.savedStates());
         needed.addAll(provisionalWrites.roots());

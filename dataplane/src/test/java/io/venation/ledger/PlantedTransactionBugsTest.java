@@ -67,7 +67,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         PUTS_A_LOCKED_KEY(
-                8,
+                1,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             private boolean isPut;
@@ -89,7 +89,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         LOCKS_NO_READS(
-                4,
+                10,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             @Override
@@ -116,7 +116,7 @@ final class PlantedTransactionBugsTest {
                         : outcome.kind();
             }
         }),
-        SHOWS_EACH_TIMEOUT_AS_A_REFUSAL(15, () -> new BankScenario() {
+        SHOWS_EACH_TIMEOUT_AS_A_REFUSAL(27, () -> new BankScenario() {
             @Override
             TransactionOutcome.Kind concluded(final TransactionOutcome outcome) {
                 return outcome.receipt() == null ? TransactionOutcome.Kind.UNAVAILABLE : outcome.kind();

@@ -61,7 +61,8 @@ final class ArchiveCatalog {
                     && (HEADER_LENGTH + header.length()) % ALIGNMENT == 0);
             entry.wrap(
                     bytes, offset, RecordingDescriptorDecoder.BLOCK_LENGTH, RecordingDescriptorDecoder.SCHEMA_VERSION);
-            require(entry.recordingId() == id);
+            require(entry.recordingId() >= id);
+            id = entry.recordingId();
             if (header.state() == RecordingState.VALID) {
                 require(entry.stopPosition() >= Aeron.NULL_VALUE);
                 recordings.put(id, new LogRecording(archive, entry));
@@ -76,8 +77,8 @@ final class ArchiveCatalog {
             }
             offset += header.length();
         }
-        // A crash can come between a new entry and its count. Aeron then refuses the catalog too.
-        require(catalog.nextRecordingId() == id && LogRecording.isZero(bytes.byteArray(), offset, bytes.capacity()));
+        // After a loss of power, the count can include an entry that was not written.
+        require(catalog.nextRecordingId() >= id && LogRecording.isZero(bytes.byteArray(), offset, bytes.capacity()));
         return recordings;
     }
 

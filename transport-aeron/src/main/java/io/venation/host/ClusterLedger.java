@@ -327,7 +327,9 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
             return this;
         } catch (final CompletionException e) {
             close();
-            throw new IOException(directory.ledger() + ": " + e.getCause().getMessage(), e);
+            final String problem = String.valueOf(e.getCause().getMessage());
+            final boolean namesFile = problem.startsWith(directory.path() + "/");
+            throw new IOException(namesFile ? problem : directory.ledger() + ": " + problem, e);
         }
     }
 
@@ -339,9 +341,9 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
             state = host.state();
             consensusState = consensusHost.state();
             if (consensusState == null && directory.hasVoted(founding.network())) {
-                throw new IOException(
-                        "this node has lost its votes, and could contradict them. Give it a new key: venation keys rotate"
-                                + directory.keys().option() + ". Then join again: venation node start --join LINE");
+                throw new IOException(directory.stateFile(CONSENSUS)
+                        + ": is missing or empty, so this node has lost its votes, and could contradict them. Give it a new key: venation keys rotate"
+                        + directory.keys().option() + ". Then join again: venation node start --join LINE");
             }
             store = StateStore.open(directory.ledger().resolve("store"), kernels, errors);
         } catch (final IOException e) {

@@ -309,12 +309,12 @@ final class EpochClusters implements Clusters {
      */
     private boolean mayJoin(final Epoch epoch, final EpochHistory history) {
         try {
-            if (files.record().isNew(epoch, history)) {
+            final File log = EpochMember.directory(site, epoch);
+            if (files.record().isNew(epoch, history) && (log.exists() || !files.isNamedAsJoined(epoch))) {
                 EpochMember.makeLog(site, epoch);
                 files.join(epoch, history);
                 return true;
             }
-            final File log = EpochMember.directory(site, epoch);
             final boolean hasLog = log.exists() && !site.isDamaged(log);
             if (!hasLog && epoch.equals(history.latest())) { // the logs of earlier epochs are deleted
                 lost = epoch;
@@ -465,7 +465,10 @@ final class EpochClusters implements Clusters {
     String describe(final Digest other) {
         final String name = NodeId.of(other).name();
         final InetSocketAddress address = channels.address(name);
-        return address.equals(ChannelNodes.UNKNOWN) ? name : address.getHostString() + ":" + address.getPort();
+        final String host = address.getHostString();
+        return address.equals(ChannelNodes.UNKNOWN)
+                ? name
+                : (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     }
 
     @Override

@@ -58,7 +58,6 @@ final class LogCheck {
     static Map<File, String> run(final Path directory, final MemberRecord record) throws IOException {
         final LogCheck check = new LogCheck(directory, record);
         check.verifyLogs();
-        check.verifyOtherRecordings();
         check.moveUnverified();
         return check.causes;
     }
@@ -111,7 +110,7 @@ final class LogCheck {
                 || end % FrameDescriptor.FRAME_ALIGNMENT != 0) {
             throw new DamagedFileException(file, "does not match the entries in " + archive);
         }
-        verified.addAll(recording.files());
+        verified.addAll(extent.files());
     }
 
     /** Reads the terms of Raft. The file has no checksum, but each term must begin at the end of the one before. */
@@ -146,6 +145,9 @@ final class LogCheck {
     private static void verifyVote(final File log, final long lastTerm) throws IOException {
         final Path file = log.toPath().resolve(NodeStateFile.FILENAME);
         if (!Files.exists(file)) {
+            if (lastTerm != Aeron.NULL_VALUE) {
+                throw new DamagedFileException(file, "is missing");
+            }
             return;
         }
         if (lastTerm == Aeron.NULL_VALUE && isBlank(file)) {
@@ -170,19 +172,7 @@ final class LogCheck {
         return LogRecording.isZero(bytes, 0, bytes.length);
     }
 
-    /** No member reads the other recordings, but the archive does not start if one of them has a torn end. */
-    private void verifyOtherRecordings() throws IOException {
-        for (final LogRecording recording : recordings.values()) {
-            try {
-                recording.verify(LogMark.START);
-                verified.addAll(recording.files());
-            } catch (final DamagedFileException _) {
-                // its files are moved with the other unverified ones
-            }
-        }
-    }
-
-    /** Also moves segments that the catalog lacks. Otherwise a new recording could get their id, and their contents. */
+    /** Also moves segments that belong to no log. A new recording could get their names, and the archive refuses a torn one. */
     private void moveUnverified() throws IOException {
         if (Files.notExists(archive)) {
             return;

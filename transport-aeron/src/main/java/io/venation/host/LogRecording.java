@@ -14,9 +14,12 @@ import io.aeron.protocol.HeaderFlyweight;
 import io.venation.ledger.internal.MemberRecord.LogMark;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -33,6 +36,8 @@ final class LogRecording {
     /** A disk writes so many bytes completely or not at all. */
     private static final int SECTOR_LENGTH = 512;
 
+    private record Padding(Path file, int offset, int checksum) {}
+
     private final Path archive;
     private final long id;
     private final long stopPosition;
@@ -48,6 +53,9 @@ final class LogRecording {
     private long segmentPosition = Aeron.NULL_VALUE;
     /** Bytes of the message that has begun and not ended; 0 between two messages. */
     private int messageLength;
+
+    /** The last fragment if it is padding; otherwise null. */
+    private Padding padding;
 
     private boolean isEntry;
     private long entryBytes;
@@ -69,8 +77,9 @@ final class LogRecording {
      *
      * @param length     of the log in bytes.
      * @param markedTerm the term of Raft at the mark; −1 for none.
+     * @param files      the segments up to the end of the log.
      */
-    record Extent(long length, long markedTerm) {}
+    record Extent(long length, long markedTerm, List<Path> files) {}
 
     /**
      * Checks all fragments. If a crash has torn the last write, removes it. It never was durable here, so no commit has counted it.
@@ -79,6 +88,7 @@ final class LogRecording {
      * @throws DamagedFileException if a fragment is damaged, or the log does not reach the mark.
      */
     Extent verify(final LogMark mark) throws IOException {
+        load(position - position % segmentLength);
         readTo(mark.position());
         if (!mark.equals(LogMark.START) && !mark.equals(new LogMark(position, entryBytes))) {
             throw new DamagedFileException(file(), "is damaged before byte " + (position - segmentPosition));
@@ -88,14 +98,24 @@ final class LogRecording {
             while (next()) {
                 // to the end
             }
-            removeTornWrite();
+            requireTornEnd();
+            protectLastPadding();
         } else {
             readTo(stopPosition);
             if (position != stopPosition) {
                 throw new DamagedFileException(archive.resolve(ArchiveCatalog.NAME), "is damaged or out of date");
             }
         }
-        return new Extent(position, markedTerm);
+        if (position == segmentPosition + segmentLength) {
+            load(position);
+        }
+        clearTail();
+        return new Extent(
+                position,
+                markedTerm,
+                files().stream()
+                        .filter(file -> startOf(file) <= segmentPosition)
+                        .toList());
     }
 
     private void readTo(final long end) throws IOException {
@@ -116,7 +136,7 @@ final class LogRecording {
     }
 
     /** Returns the segment files that exist. */
-    List<Path> files() throws IOException {
+    private List<Path> files() throws IOException {
         try (Stream<Path> all = Files.list(archive)) {
             return all.filter(file -> file.getFileName().toString().matches(id + "-\\d{1,18}\\.rec"))
                     .toList();
@@ -147,6 +167,9 @@ final class LogRecording {
             default -> false;
         };
         if (isValid) {
+            padding = header.headerType() == HeaderFlyweight.HDR_TYPE_PAD
+                    ? new Padding(file(), offset, checksum(segment.byteArray(), body, end - body))
+                    : null;
             position += end - offset;
         }
         return isValid;
@@ -155,10 +178,11 @@ final class LogRecording {
     private void load(final long start) throws IOException {
         segmentPosition = start;
         final long length = Files.notExists(file()) ? 0 : Files.size(file()); // a crash can leave a new one empty
-        if (length != 0 && length != segmentLength) {
+        // Aeron shortens the last file for a moment when it removes entries.
+        if (length != 0 && length != segmentLength && start + length != stopPosition) {
             throw new DamagedFileException(file(), "has " + length + " bytes instead of " + segmentLength);
         }
-        segment.wrap(length == 0 ? new byte[segmentLength] : Files.readAllBytes(file()));
+        segment.wrap(length == 0 ? new byte[segmentLength] : Arrays.copyOf(Files.readAllBytes(file()), segmentLength));
     }
 
     /** A message can lack its end, if a leader has failed in the middle of it. */
@@ -186,7 +210,7 @@ final class LogRecording {
     }
 
     /** A torn write is in the last segment, and a sector of its first invalid fragment still has the zeroes of a new file. */
-    private void removeTornWrite() throws IOException {
+    private void requireTornEnd() throws IOException {
         final byte[] bytes = segment.byteArray();
         final int offset = (int) (position - segmentPosition);
         final int end = Math.min(segmentLength, offset + Math.clamp(header.frameLength(), HEADER_LENGTH, mtu));
@@ -197,8 +221,31 @@ final class LogRecording {
         if (!isTorn || files().stream().anyMatch(file -> startOf(file) > segmentPosition)) {
             throw damaged();
         }
+    }
+
+    /** The archive writes no checksum for padding. Without one, it would take the zeroes for a torn write, and refuse to start. */
+    private void protectLastPadding() throws IOException {
+        if (padding != null) {
+            try (FileChannel channel = StoreFiles.openExisting(padding.file, true)) {
+                StoreFiles.write(
+                        channel,
+                        ByteBuffer.allocate(Integer.BYTES)
+                                .order(ByteOrder.LITTLE_ENDIAN)
+                                .putInt(0, padding.checksum),
+                        padding.offset + (long) DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET);
+            }
+        }
+    }
+
+    /** Removes the rest of a write that a crash or a full disk has ended. After the next crash, it would look like a part of the log. */
+    private void clearTail() throws IOException {
+        if (Files.notExists(file())) {
+            return;
+        }
+        final int offset = (int) (position - segmentPosition);
+        final boolean isShort = Files.size(file()) < segmentLength;
         int used = segmentLength;
-        while (used > offset && bytes[used - 1] == 0) {
+        while (!isShort && used > offset && segment.getByte(used - 1) == 0) {
             used--;
         }
         if (used > offset) {

@@ -7,10 +7,12 @@ import io.venation.ledger.internal.MemberRecord;
 import io.venation.ledger.internal.MemberRecord.LogMark;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreFiles;
+import io.venation.store.internal.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,7 +63,7 @@ final class MemberFiles implements AutoCloseable {
         final boolean isExpected = Files.exists(marker);
         final List<byte[]> contents = new ArrayList<>();
         for (final Path copy : copies) {
-            contents.add(Files.notExists(copy) ? new byte[0] : Files.readAllBytes(copy));
+            contents.add(read(copy));
         }
         final Optional<MemberRecord> found = newest(ledger, contents);
         record.set(found.isPresent() ? found.get() : seed(ledger));
@@ -84,11 +86,20 @@ final class MemberFiles implements AutoCloseable {
         }
         durableSequence = record().sequence();
         if (!isExpected) {
-            Files.createDirectories(directory.ledger());
-            StoreFiles.PLAIN.forceDirectory(directory.path());
+            PrivateFiles.createDirectories(directory.ledger());
             StoreFiles.PLAIN.replace(marker, ByteBuffer.allocate(0));
         }
         damage.putAll(LogCheck.run(directory.ledger(), record()));
+    }
+
+    private static byte[] read(final Path copy) throws IOException {
+        try {
+            return Files.readAllBytes(copy);
+        } catch (final AccessDeniedException e) {
+            throw e;
+        } catch (final IOException _) { // it is missing, or its sector is unreadable
+            return new byte[0];
+        }
     }
 
     private Optional<MemberRecord> newest(final Digest ledger, final List<byte[]> contents) throws IOException {
@@ -121,6 +132,18 @@ final class MemberFiles implements AutoCloseable {
     /** Returns the record with all changes, also with those that are not durable yet. */
     MemberRecord record() {
         return record.get();
+    }
+
+    /**
+     * Returns whether {@code keys/epoch} names an epoch. It can be newer than the record, if a version without a record has run in between.
+     * It has no checksum, so only an exact match counts.
+     */
+    boolean isNamedAsJoined(final Epoch epoch) {
+        try {
+            return epoch.equals(directory.joinedEpoch());
+        } catch (final IOException _) { // the next epoch replaces the file
+            return false;
+        }
     }
 
     /** Returns why a log was set aside at the start: a file and its problem. */

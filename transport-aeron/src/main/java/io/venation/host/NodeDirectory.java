@@ -401,6 +401,11 @@ public final class NodeDirectory {
         return made;
     }
 
+    /** Returns the file with the state of a protocol. */
+    Path stateFile(final String protocol) {
+        return path.resolve(protocol + suffix);
+    }
+
     /** Returns the two copies of the record of the states that this node has signed, see {@link MemberFiles}. */
     List<Path> signedCopies() {
         return List.of(path.resolve("keys/signed" + suffix), path.resolve("signed" + suffix));

@@ -9,16 +9,19 @@ import io.venation.receipt.ReceiptLayout;
 import io.venation.store.MappedFrameStore;
 import io.venation.store.Scrub;
 import io.venation.store.StoreException;
+import io.venation.store.StoreFiles;
 import io.venation.store.StoreListener;
 import io.venation.store.StoreOptions;
 import java.io.IOException;
 import java.lang.foreign.Arena;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.agrona.ErrorHandler;
+import org.agrona.IoUtil;
 
 /**
  * Opens and verifies the store with the states of a ledger. The ledger takes each pinned state for complete. So this class unpins the
@@ -47,8 +50,10 @@ final class StateStore {
             store = openChecked(directory, kernels);
             unpin(store, damaged);
             store.trustRoots();
-            errors.onError(new IOException(directory + ": contains damaged states, which are saved in " + saved
-                    + ". This node copies the state from the others again. If none has it: venation ledger recover"));
+            errors.onError(
+                    new IOException(
+                            directory + ": contains damaged states, which are saved in " + saved
+                                    + ". This node copies the state from the others again. If none has it, restore the directory of this node from a backup"));
             return store;
         } catch (final IOException | RuntimeException e) {
             store.close();
@@ -96,8 +101,19 @@ final class StateStore {
         final Path saved = Files.createTempDirectory(directory.getParent(), LogCheck.LOST + "store-");
         try (Stream<Path> files = Files.walk(directory)) {
             for (final Path file : files.skip(1).toList()) {
-                Files.copy(file, saved.resolve(directory.relativize(file)));
+                final Path copy = Files.copy(file, saved.resolve(directory.relativize(file)));
+                try (FileChannel channel = StoreFiles.openExisting(copy, false)) {
+                    StoreFiles.PLAIN.force(copy, channel);
+                }
             }
+            StoreFiles.PLAIN.forceDirectory(saved);
+            StoreFiles.PLAIN.forceDirectory(saved.getParent());
+        } catch (final IOException e) {
+            IoUtil.delete(saved.toFile(), true);
+            throw new IOException(
+                    directory + ": contains damaged states, and cannot be saved (" + e.getMessage()
+                            + "). Free some space, and start the node again",
+                    e);
         }
         return saved;
     }

@@ -766,6 +766,21 @@ final class ClusterLedgerTest {
         put(again, "needs the damaged member", true);
     }
 
+    @Test
+    void shouldRecoverTheLastReceiptOfALoneMemberWithADamagedLog() throws Exception {
+        final int port = FreePort.find(PORT_COUNT);
+        final VenationNode node = launch("a", port, null);
+        put(node, "PAID-IN-FULL", true);
+        node.close();
+        flipBits("a/ledger/archive", "PAID-IN-FULL");
+        Files.deleteIfExists(folder.resolve("a/epochs")); // as if the node had not recorded the certificate yet
+        final VenationNode again = launch("a", port, null);
+        Turns.until(() -> !errors.isEmpty() && again.ledger().recover(List.of(again.id())));
+        assertTrue(errors.removeFirst().getMessage().endsWith("venation ledger recover"));
+        assertArrayEquals(
+                CONDITION_FAILED, submit(again, "PAID-IN-FULL", true).get().result());
+    }
+
     /** The running member still has the right state, so it can hand it over to a new log. */
     @Test
     void shouldBeginANewLogIfTheArchiveFindsDamage() throws Exception {

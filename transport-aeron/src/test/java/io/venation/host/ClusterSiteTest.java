@@ -9,9 +9,11 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
 import io.aeron.archive.client.AeronArchive;
 import io.aeron.archive.codecs.SourceLocation;
+import io.aeron.cluster.NodeStateFile;
 import io.aeron.cluster.RecordingLog;
 import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusterMarkFile;
+import io.aeron.logbuffer.FrameDescriptor;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.FreePort;
 import io.venation.aeron.LineOptions;
@@ -197,6 +199,17 @@ final class ClusterSiteTest {
         assertEquals(SHORT_END, stopPosition(crashed));
     }
 
+    @Test
+    void shouldStartIfALogEndsWithPaddingAfterACrash() throws Exception {
+        final Path crashed = crashAfter(new byte[1]);
+        final Path file = crashed.resolve("archive/0-0.rec");
+        final UnsafeBuffer log = new UnsafeBuffer(Files.readAllBytes(file));
+        log.putInt(SHORT_END, (64 << 10) - SHORT_END);
+        FrameDescriptor.frameType(log, SHORT_END, FrameDescriptor.PADDING_FRAME_TYPE);
+        Files.write(file, log.byteArray());
+        assertEquals(64 << 10, stopPosition(crashed));
+    }
+
     /** Records a short message and another one. Returns a copy of the directory from the time when the archive still recorded. */
     private Path crashAfter(final byte[] message) throws Exception {
         final Path copy = Files.createDirectories(directory.resolve("crashed/archive"));
@@ -219,7 +232,13 @@ final class ClusterSiteTest {
 
     /** Starts an archive, and returns the end of its first recording. */
     private long stopPosition(final Path siteDirectory) throws IOException {
-        LogCheck.run(siteDirectory, MemberRecord.first(new Digest(0, 0, 0, 0), 0, 0));
+        final File log =
+                Files.createDirectory(siteDirectory.resolve("epoch-1-0")).toFile();
+        try (RecordingLog terms = new RecordingLog(log, true);
+                NodeStateFile _ = new NodeStateFile(log, true, 0)) {
+            terms.appendTerm(RECORDING_ID, 0, 0, 0);
+        }
+        assertEquals(Map.of(), LogCheck.run(siteDirectory, MemberRecord.first(new Digest(0, 0, 0, 0), 0, 0)));
         final NodeChannels node = node(1);
         try (EmbeddedDriver driver = launch(node);
                 ClusterSite site =

@@ -172,9 +172,24 @@ final class MemberFilesTest {
         assertNames(SEGMENT, files -> Arrays.fill(files.get(SEGMENT), offset, offset + 4_096, (byte) 0));
     }
 
+    @Test
+    void shouldClearTheRestOfAFailedWrite() throws IOException {
+        assertEquals("", open(files -> {
+            files.replaceAll((name, _) -> older.get(name).clone());
+            files.get(SEGMENT)[1 << 20] = 1;
+        }));
+        assertArrayEquals(older.get(SEGMENT), Files.readAllBytes(folder.resolve(SEGMENT)));
+    }
+
+    @Test
+    void shouldNotTakeALostHistoryForARivalRecovery() {
+        assertFalse(MemberRecord.first(history.network(), 1_000_000_007, 1).isNew(history.latest(), history));
+    }
+
     /** The other members would write an entry for each term up to this one. */
     @Test
     void shouldRefuseAnImpossibleVote() throws IOException {
+        assertNames(VOTE, files -> files.remove(VOTE));
         assertNames(VOTE, files -> Arrays.fill(files.get(VOTE), 24, 48, (byte) 1));
     }
 

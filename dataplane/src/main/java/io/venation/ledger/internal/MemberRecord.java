@@ -83,9 +83,10 @@ public record MemberRecord(Digest ledger, long sequence, Joined joined, List<Sig
     /** Returns whether the node has never been a member of an epoch, so that it may begin with an empty log. */
     public boolean isNew(final Epoch epoch, final EpochHistory history) {
         // Without the comparison of the recoveries, an older copy of the history would look like a rival.
-        final boolean isReplaced = joined.number > 0
+        final Epoch last = new Epoch(Math.max(1, joined.number), joined.attempt, epoch.members(), epoch.trust());
+        final boolean isReplaced = history.latest().generation() >= last.generation()
                 && joined.recovery != lastRecovery(history)
-                && history.hasReplaced(new Epoch(joined.number, joined.attempt, epoch.members(), epoch.trust()));
+                && history.hasReplaced(last);
         return isReplaced
                 || epoch.number() > joined.number
                 || (epoch.number() == joined.number && epoch.attempt() > joined.attempt);
