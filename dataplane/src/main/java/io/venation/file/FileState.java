@@ -19,6 +19,7 @@ import java.util.Map;
  * @param inode    identifies the file.
  */
 public record FileState(long size, int mode, Instant modified, FileTime changed, long inode) {
+    private static final boolean IS_LINUX = "Linux".equals(System.getProperty("os.name"));
     private static final String ATTRIBUTES = "unix:size,lastModifiedTime,ctime,ino,mode";
     /** The longest time in which a file system gives two writes the same timestamp. */
     private static final long CLOCK_TICK_MS = 20;
@@ -31,6 +32,11 @@ public record FileState(long size, int mode, Instant modified, FileTime changed,
                 ((FileTime) attributes.get("lastModifiedTime")).toInstant(),
                 (FileTime) attributes.get("ctime"),
                 (long) attributes.get("ino"));
+    }
+
+    /** Returns the mode without the rights that a POSIX access control list of this file denies to some user. Reads it only on Linux. */
+    public int modeWithoutAcl(final Path path) throws IOException {
+        return IS_LINUX ? AccessControlList.limit(path, mode) : mode;
     }
 
     /**

@@ -207,7 +207,7 @@ public final class FileTreeImporter {
         final int count = open.pop().size();
         final Digest directory = directories.finish();
         final FileState state = FileState.of(walk.place());
-        final int mode = modes.ofDirectory(walk.path(), state.mode());
+        final int mode = modes.ofDirectory(walk.path(), modes.ofSource(walk.path(), walk.place(), state));
         if (open.isEmpty()) {
             topMode = mode;
             root = directory;
@@ -250,10 +250,10 @@ public final class FileTreeImporter {
                     RawPath.printable(file) + " changed while it was read: store it again when it no longer changes");
         }
         final Path path = file;
+        final int mode = modes.ofFile(path, modes.ofSource(path, filePlace, fileState));
         closeFile();
         fileCount++;
         final Digest stored = files.finish();
-        final int mode = modes.ofFile(path, fileState.mode());
         if (isDirectory) {
             add(new DirectoryEntry.File(name(path), mode, fileState.modified(), fileState.size(), stored));
         } else {

@@ -55,6 +55,8 @@ public final class FileTreeRestorer {
     private long fileCount;
     /** Whether the target contains the files of an earlier restore. */
     private boolean isResumed;
+    /** The bits that the entries of the top directory can keep. They protect the copy if the target cannot. */
+    private int topEntryMask;
 
     /** An open directory with its remaining entries, and the attributes that it gets at the end. */
     private record Level(byte[] path, DirectoryEntry.Directory directory, Iterator<DirectoryEntry> entries) {}
@@ -156,7 +158,7 @@ public final class FileTreeRestorer {
      *
      * @param root   of a directory.
      * @param mode   from the entry of its directory or snapshot. Without it, only the owner can access the target. Other users gain no
-     *     rights to a target that the caller has created.
+     *     rights to a target that the caller has created. If the target must keep its mode, its entries are restricted instead.
      * @param target result of {@link SourcePaths#target}: a new or empty directory, so that the result equals the
      *     stored file tree, or the target of an earlier restore of the same root that ended early.
      * @return the totals.
@@ -171,7 +173,10 @@ public final class FileTreeRestorer {
         final boolean isProvided = Files.exists(target) && !origin.isMarked(target);
         final int sourceMode = modes.ofDirectory(target, mode.orElse(OWNER_ALL));
         return restore(target, new byte[0], false, (tree, committer) -> {
-            tree.begin(sourceMode);
+            final boolean setsTopMode = tree.tryBegin(sourceMode);
+            topEntryMask = setsTopMode
+                    ? ~0
+                    : modes.maskInside(target, FileState.of(target).mode(), sourceMode);
             origin.mark(target);
             levels.clear();
             levels.push(new Level(new byte[0], null, entries(root)));
@@ -184,19 +189,26 @@ public final class FileTreeRestorer {
                     if (level.directory != null) {
                         tree.deferDirectory(
                                 level.path,
-                                modes.ofDirectory(RawPath.relative(level.path), level.directory.mode()),
+                                modes.ofDirectory(RawPath.relative(level.path), limited(level.directory.mode())),
                                 FileTime.from(level.directory.modified()));
                     }
                 }
             }
             finish(tree, committer);
             origin.unmark(target); // needs the right to write, which the mode can deny
-            tree.endRoot(
-                    isProvided
-                            ? CopiedModes.narrowed(
-                                    sourceMode, FileState.of(target).mode())
-                            : sourceMode);
+            if (setsTopMode) {
+                final int present = FileState.of(target).mode();
+                tree.endRoot(
+                        isProvided
+                                ? CopiedModes.narrowed(sourceMode, present) | (present & CopiedModes.SETGID)
+                                : sourceMode);
+            }
         });
+    }
+
+    /** Returns the mode for an entry of the innermost open directory. */
+    private int limited(final int mode) {
+        return levels.size() == 1 ? mode & topEntryMask : mode;
     }
 
     /** Removes temporary files, and returns whether the target has entries. They must be from a restore of the same root. */
@@ -266,10 +278,10 @@ public final class FileTreeRestorer {
                     throw new FileTreeException(RawPath.printable(path) + ": its root has " + files.length()
                             + " bytes, but its directory entry has " + file.length());
                 }
-                writeFile(tree, committer, path, file.length(), file.mode(), FileTime.from(file.modified()));
+                writeFile(tree, committer, path, file.length(), limited(file.mode()), FileTime.from(file.modified()));
             }
             case final DirectoryEntry.Directory directory -> {
-                tree.makeDirectory(path, directory.mode());
+                tree.makeDirectory(path, limited(directory.mode()));
                 levels.push(new Level(path, directory, entries(directory.root())));
             }
             case DirectoryEntry.Tree _ -> throw new AssertionError("there was none before");

@@ -136,6 +136,19 @@ public final class TargetFileTree implements AutoCloseable {
         }
     }
 
+    /**
+     * Does the same as {@link #begin(int)} for the root, unless it must keep its mode.
+     *
+     * @return false if the root is common to several users, as {@code /tmp} is, or if its mode cannot be changed.
+     */
+    boolean tryBegin(final int sourceMode) throws IOException {
+        if (CopiedModes.isCommon(root.mode()) || !hasOwnerRights(root)) {
+            return false;
+        }
+        begin(sourceMode);
+        return CopiedModes.narrowed(root.mode(), sourceMode & CopiedModes.FILE_BITS) == root.mode();
+    }
+
     public void makeDirectory(final byte[] relative) throws IOException {
         makeDirectory(relative, UNLIMITED);
     }
@@ -189,9 +202,7 @@ public final class TargetFileTree implements AutoCloseable {
         if (directory.mode() == mode) {
             return true;
         }
-        try {
-            directory.setMode(mode);
-        } catch (final IOException e) {
+        if (!trySetMode(directory, mode) && !trySetMode(directory, mode & ~CopiedModes.SETGID)) {
             directory.setMode(CopiedModes.plain(mode));
         }
         final int refused = mode & ~CopiedModes.FILE_BITS & ~directory.mode();
@@ -199,6 +210,25 @@ public final class TargetFileTree implements AutoCloseable {
             directory.setMode(CopiedModes.plain(mode));
         }
         return refused == 0;
+    }
+
+    /** Sets the time as a test. That needs the same rights as chmod, which would clear setgid for a user outside the group. */
+    private static boolean hasOwnerRights(final OpenDirectory directory) {
+        try {
+            Files.setLastModifiedTime(directory.place(), Files.getLastModifiedTime(directory.place()));
+            return true;
+        } catch (final IOException _) {
+            return false;
+        }
+    }
+
+    private static boolean trySetMode(final OpenDirectory directory, final int mode) {
+        try {
+            directory.setMode(mode);
+            return true;
+        } catch (final IOException _) {
+            return false;
+        }
     }
 
     /** Returns the number of finished directories on which the system has not set sticky or setgid. */

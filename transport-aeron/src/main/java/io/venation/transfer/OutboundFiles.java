@@ -132,10 +132,11 @@ final class OutboundFiles implements OutboundContent {
         final FileState state = fileState(checkWalk.place());
         final long key = sent.key(relative, state);
         if (sent.isSent(key)) {
+            final int mode = state.modeWithoutAcl(checkWalk.place());
             session.out()
                     .begin(fileCheck)
                     .length(state.size())
-                    .mode(state.mode() & CopiedModes.FILE_BITS)
+                    .mode(mode & CopiedModes.FILE_BITS)
                     .modifiedSeconds(state.modified().getEpochSecond())
                     .modifiedNanos(state.modified().getNano())
                     .elapsedMillis(sent.elapsedMillis())
@@ -168,7 +169,7 @@ final class OutboundFiles implements OutboundContent {
             case DIRECTORY_BEGIN -> {
                 if (relative.length > 0) {
                     final int mode = FileState.of(walk.place(), LinkOption.NOFOLLOW_LINKS)
-                            .mode();
+                            .modeWithoutAcl(walk.place());
                     session.out().begin(directoryBegin).mode(mode).putPath(relative, 0, relative.length);
                     session.out().end();
                 }
@@ -187,9 +188,10 @@ final class OutboundFiles implements OutboundContent {
             }
             case DIRECTORY_END -> {
                 final FileState state = FileState.of(walk.place());
+                final int mode = modes.ofSource(path, walk.place(), state);
                 session.out()
                         .begin(directoryEnd)
-                        .mode(modes.ofDirectory(path, state.mode()))
+                        .mode(modes.ofDirectory(path, mode))
                         .modifiedSeconds(state.modified().getEpochSecond())
                         .modifiedNanos(state.modified().getNano())
                         .putPath(relative, 0, relative.length);
@@ -271,6 +273,7 @@ final class OutboundFiles implements OutboundContent {
     }
 
     private void endFile() throws IOException {
+        final int mode = modes.ofSource(file, filePlace, fileState);
         if (!fileState(filePlace).equals(fileState)) {
             throw changed();
         }
@@ -278,7 +281,7 @@ final class OutboundFiles implements OutboundContent {
         session.out()
                 .begin(fileEnd)
                 .length(fileLength)
-                .mode(modes.ofFile(file, fileState.mode()))
+                .mode(modes.ofFile(file, mode))
                 .modifiedSeconds(fileState.modified().getEpochSecond())
                 .modifiedNanos(fileState.modified().getNano())
                 .putHash(hash, 0, hash.length);

@@ -106,7 +106,7 @@ final class OutboundTransfer implements SessionHandler {
 
     private static int mode(final Path directory) {
         try {
-            return FileState.of(directory).mode();
+            return FileState.of(directory).modeWithoutAcl(directory);
         } catch (final IOException e) {
             throw new SessionException(InboundTransfer.named(e), e);
         }

@@ -2,12 +2,14 @@ package io.venation.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,6 +96,33 @@ class CopiedModesTest {
         assertEquals("1777", mode(get("all/spool")));
         assertEquals("750", mode(get("all", directory(work.resolve("open"), 0777))));
         assertEquals("700", mode(get("all", directory(work.resolve("closed"), 0700))));
+        assertEquals("2750", mode(get("all", directory(work.resolve("group"), 02775))));
+    }
+
+    @Test
+    void shouldRestrictTheEntriesOfACommonTarget() throws IOException {
+        directory(source.resolve("team/inner"), 0755);
+        final Path target = directory(work.resolve("common"), 01777);
+        final CommandRun run = inStore("store", "get", root(inStore("store", "put", source)), target);
+
+        assertTrue(run.err().contains("keeps mode 1777 instead of 700"), run::toString);
+        assertEquals("1777", mode(target));
+        assertEquals("700", mode(target.resolve("tool")));
+        assertEquals("2700", mode(target.resolve("team")));
+        assertEquals("755", mode(target.resolve("team/inner")));
+    }
+
+    @Test
+    void shouldRestoreIntoTheDirectoryOfAnotherUser() throws Exception {
+        assumeTrue("root".equals(System.getProperty("user.name")));
+        inStore("snapshot", "create", "all", source);
+        final Path target = Files.setAttribute(directory(work.resolve("volume"), 0777), "unix:uid", 1234);
+        final String[] get = {"store", "get", "all", target.toString(), "--store=" + work.resolve("store")};
+        final CommandRun run = Forked.run(List.of("setpriv", "--bounding-set", "-fowner"), Map.of(), get);
+
+        assertEquals(0, run.exitCode(), run::toString);
+        assertEquals("777", mode(target));
+        assertEquals("1770", mode(target.resolve("spool")));
     }
 
     @Test

@@ -1,6 +1,8 @@
 package io.venation.file.internal;
 
+import io.venation.file.FileState;
 import io.venation.file.RawPath;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
@@ -13,9 +15,13 @@ public final class CopiedModes {
     public static final int DIRECTORY_BITS = 03777;
     /** In a directory with this bit, users can delete only their own entries. */
     public static final int STICKY = 01000;
+    /** In a directory with this bit, new entries get the directory's group. */
+    public static final int SETGID = 02000;
 
     private static final int SETUID = 04000;
-    private static final int SETGID = 02000;
+    private static final int GROUP = 0070;
+    private static final int OTHERS = 0007;
+    private static final int ENTER = 0111;
     private static final int NOT_OWNER = 0077;
     private static final int NOT_OWNER_WRITE = 0022;
     private static final String NO_OWNER = "a copy does not keep the owner";
@@ -39,6 +45,16 @@ public final class CopiedModes {
         System.getLogger("io.venation.file").log(System.Logger.Level.WARNING, warning);
     }
 
+    /** Returns the mode of a source that is read at {@code place}, without the rights that its access control list denies. */
+    public int ofSource(final Path path, final Path place, final FileState state) throws IOException {
+        final int kept = state.modeWithoutAcl(place);
+        if (kept != state.mode()) {
+            onWarning.accept("%s: mode %03o becomes %03o, because a copy does not keep the access control list"
+                    .formatted(RawPath.printable(path), state.mode(), kept));
+        }
+        return kept;
+    }
+
     /** Returns the mode for the copy of a file. */
     public int ofFile(final Path path, final int mode) {
         final String reason = (mode & (SETUID | SETGID)) == 0 ? "only directories keep this bit" : NO_OWNER;
@@ -51,6 +67,22 @@ public final class CopiedModes {
         return hasDirectoryBits
                 ? kept
                 : report(path, kept, plain(kept), "the receiver has an older version. Upgrade Venation there");
+    }
+
+    /** Returns the mask for the entries of a target that keeps its mode. It excludes the users who cannot enter the source. */
+    public int maskInside(final Path target, final int targetMode, final int sourceMode) {
+        if (targetMode != sourceMode) {
+            onWarning.accept(("%s: keeps mode %03o instead of %03o, because it is shared or its mode cannot be changed."
+                            + " For an exact copy, choose a new directory")
+                    .formatted(RawPath.printable(target), targetMode, sourceMode));
+        }
+        final int denied = ENTER & ~sourceMode;
+        return ~(((denied & GROUP) == 0 ? 0 : GROUP) | ((denied & OTHERS) == 0 ? 0 : OTHERS));
+    }
+
+    /** Returns whether a directory is made for the files of several users, as {@code /tmp} is. */
+    public static boolean isCommon(final int mode) {
+        return (mode & STICKY) != 0 && (mode & NOT_OWNER_WRITE) != 0;
     }
 
     /** Returns only the permission bits of a directory. Without sticky, other users who can write could delete any file, so they cannot. */
@@ -66,7 +98,7 @@ public final class CopiedModes {
     /** Returns the warning for directories on which a file system has not set sticky or setgid. */
     public static String refusedBits(final long directoryCount) {
         return "sticky or setgid dropped from " + directoryCount + (directoryCount == 1 ? " directory" : " directories")
-                + ": the target's file system lacks these bits, or the user is not in the directory's group";
+                + ": the target's system does not allow these bits, or the user is not in the directory's group";
     }
 
     private int report(final Path path, final int mode, final int kept, final String reason) {

@@ -1,0 +1,71 @@
+package io.venation.file;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+
+/**
+ * Reads the POSIX access control lists of Linux; see acl(5). The mode of a file with a list can permit more than the list: its group bits
+ * are only a mask, and an entry can exclude a user. Any thread.
+ *
+ * <pre>
+ *   | version u32 | tag u16 | rights u16 | id u32 | tag u16 | ...
+ * </pre>
+ */
+final class AccessControlList {
+    private static final int ENTRY_LENGTH = 8;
+    private static final int NAMED_USER = 2;
+    private static final int OWNING_GROUP = 4;
+    private static final int NAMED_GROUP = 8;
+    private static final int NOT_OWNER = 0077;
+    private static final MethodHandle GETXATTR = SystemCall.of(
+            "getxattr", ValueLayout.ADDRESS, ValueLayout.ADDRESS, ValueLayout.ADDRESS, ValueLayout.JAVA_LONG);
+
+    private AccessControlList() {}
+
+    /** Returns the bits of a file's mode that give no user more rights than its list does. */
+    static int limit(final Path place, final int mode) throws IOException {
+        final ByteBuffer list = ByteBuffer.wrap(read(place)).order(ByteOrder.LITTLE_ENDIAN);
+        final int mask = (mode >> 3) & 7;
+        int group = mask;
+        int others = mode & 7;
+        for (int offset = Integer.BYTES; offset + ENTRY_LENGTH <= list.limit(); offset += ENTRY_LENGTH) {
+            final int tag = list.getShort(offset);
+            final int rights = list.getShort(offset + Short.BYTES) & mask;
+            if (tag == NAMED_USER || tag == OWNING_GROUP) {
+                group &= rights;
+            }
+            if (tag == NAMED_USER || tag == NAMED_GROUP) {
+                others &= rights;
+            }
+        }
+        return (mode & ~NOT_OWNER) | (group << 3) | others;
+    }
+
+    /** Returns no bytes if the file or its file system has no list. */
+    private static byte[] read(final Path place) throws IOException {
+        try (Arena arena = Arena.ofConfined()) {
+            final MemorySegment state = SystemCall.state(arena);
+            final MemorySegment path = SystemCall.terminated(arena, RawPath.bytes(place.toAbsolutePath()));
+            final MemorySegment name = arena.allocateFrom("system.posix_acl_access");
+            final int length = (int) GETXATTR.invokeExact(state, path, name, MemorySegment.NULL, 0L);
+            if (length <= 0) {
+                return new byte[0];
+            }
+            final MemorySegment list = arena.allocate(length);
+            if ((int) GETXATTR.invokeExact(state, path, name, list, list.byteSize()) < 0) {
+                throw SystemCall.failure(state, place);
+            }
+            return list.toArray(ValueLayout.JAVA_BYTE);
+        } catch (final IOException | RuntimeException | Error e) {
+            throw e;
+        } catch (final Throwable e) {
+            throw new AssertionError(e);
+        }
+    }
+}
