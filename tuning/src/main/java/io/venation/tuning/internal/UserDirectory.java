@@ -62,6 +62,7 @@ public enum UserDirectory {
         try {
             final Path path = Path.of(home);
             return path.isAbsolute()
+                    && (Files.isExecutable(path) || Files.notExists(path)) // a service can inherit the $HOME of root
                     && (!"root".equals(System.getProperty("user.name"))
                             || Files.notExists(path)
                             || (int) Files.getAttribute(path, "unix:uid") == 0);

@@ -45,6 +45,11 @@ final class UserDirectoryTest {
     }
 
     @Test
+    void shouldIgnoreAHomeThatCannotBeEntered() {
+        assertEquals(account.resolve(".config/keys"), find(Map.of("HOME", "/dev/null")));
+    }
+
+    @Test
     void shouldKeepRootOutOfTheHomeOfAnotherUser() throws IOException {
         assumeTrue("root".equals(System.getProperty("user.name")));
         Files.setAttribute(home, "unix:uid", 1234);
