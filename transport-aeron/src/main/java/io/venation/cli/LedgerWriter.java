@@ -24,6 +24,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class LedgerWriter implements Runnable {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int KEY_COUNT = 8;
     /**
      * After so many commands, the writers use other keys. A command without an answer makes all later results of its key less
@@ -42,7 +43,13 @@ final class LedgerWriter implements Runnable {
 
         private final CertificateChain chain = new CertificateChain();
         private volatile boolean needsReceipts = true;
+        private volatile boolean isSlow;
         private volatile boolean isDone;
+
+        /** Lets the writers pause after each command, so that a node that starts gets the processors. */
+        void slow(final boolean slows) {
+            isSlow = slows;
+        }
 
         /** Returns the certificates that the writers have received. */
         CertificateChain chain() {
@@ -96,6 +103,9 @@ final class LedgerWriter implements Runnable {
                     } else {
                         write(client, key, "v" + id);
                     }
+ if (work.isSlow) {
+ LockSupport.parkNanos(SLOW_NS);
+}
                 }
             } catch (final IOException
                     | UncheckedIOException

@@ -20,7 +20,7 @@ import org.agrona.IoUtil;
 /** Acts as the operator of a trial after a disk fault: applies the remedies that nodes print, until all are healthy. One thread. */
 final class NodeRepair {
     private static final long PATIENCE_NS = TimeUnit.MINUTES.toNanos(3);
-    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(250);
     /** Time for which {@link #signsIfNeeded} stops other members, and time in which they can then help the node to rejoin. */
     private static final long PROBE_NS = TimeUnit.SECONDS.toNanos(2);
 
