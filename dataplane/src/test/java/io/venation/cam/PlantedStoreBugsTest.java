@@ -93,7 +93,7 @@ final class PlantedStoreBugsTest {
             }
         })),
         FORGETS_OFFERS_AT_A_RESTART(
-                1, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
+                8, withNodes((host, ledger, frames) -> new StoreNode(host, NETWORK, ledger, frames) {
                     @Override
                     long lowestSweep(final State persisted) {
                         return 0;

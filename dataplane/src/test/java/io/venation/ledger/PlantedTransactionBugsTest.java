@@ -67,7 +67,7 @@ final class PlantedTransactionBugsTest {
                             }
                         })),
         PUTS_A_LOCKED_KEY(
-                1,
+                10,
                 () -> with((store, ledger, partners, signatures) ->
                         new TransactionMap(store, ledger, partners, signatures) {
                             private boolean isPut;
@@ -116,7 +116,7 @@ final class PlantedTransactionBugsTest {
                         : outcome.kind();
             }
         }),
-        SHOWS_EACH_TIMEOUT_AS_A_REFUSAL(27, () -> new BankScenario() {
+        SHOWS_EACH_TIMEOUT_AS_A_REFUSAL(36, () -> new BankScenario() {
             @Override
             TransactionOutcome.Kind concluded(final TransactionOutcome outcome) {
                 return outcome.receipt() == null ? TransactionOutcome.Kind.UNAVAILABLE : outcome.kind();
