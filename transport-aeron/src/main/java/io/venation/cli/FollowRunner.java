@@ -151,6 +151,7 @@ final class FollowRunner implements FollowListener {
             fields.put("unpins", result.unpins());
             fields.put("restarts", result.restarts());
             fields.put("incomplete", result.incompleteRoots());
+            fields.put("owed", result.incompleteRoots()); // deprecated
             costs.accept(fields);
             fields.put("done", isLast);
             fields.put("seconds", seconds);

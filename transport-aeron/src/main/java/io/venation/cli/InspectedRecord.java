@@ -8,6 +8,7 @@ import io.venation.receipt.Receipt;
 import io.venation.receipt.Suite;
 import io.venation.seal.RejectReason;
 import java.math.BigInteger;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -34,13 +35,17 @@ record InspectedRecord(
         RejectReason reason) {
 
     /** Contains the fields of the 32 bytes before the receipt in a sealed frame. */
-    record Envelope(int version, int kind, int flags, long linkSequence) {
+    record Envelope(int version, int kind, int flags, long reserved1, long linkSequence, String reserved2) {
         static Envelope read(final long address) {
+            final byte[] reserved2 = new byte[SealedFrameLayout.RESERVED2_LENGTH];
+            OffHeap.get(address + SealedFrameLayout.RESERVED2_OFFSET, reserved2, 0, reserved2.length);
             return new Envelope(
                     OffHeap.getU8(address + SealedFrameLayout.VERSION_OFFSET),
                     OffHeap.getU8(address + SealedFrameLayout.KIND_OFFSET),
                     OffHeap.getU16(address + SealedFrameLayout.FLAGS_OFFSET),
-                    OffHeap.getU64(address + SealedFrameLayout.LINK_SEQUENCE_OFFSET));
+                    OffHeap.getU32(address + SealedFrameLayout.RESERVED1_OFFSET),
+                    OffHeap.getU64(address + SealedFrameLayout.LINK_SEQUENCE_OFFSET),
+                    HexFormat.of().formatHex(reserved2));
         }
     }
 
@@ -87,6 +92,8 @@ record InspectedRecord(
             json.put("kind", envelope.kind);
             json.put("envelope_flags", envelope.flags);
             json.put("link_sequence", unsigned(envelope.linkSequence));
+            json.put("key_epoch", envelope.reserved1); // deprecated
+            json.put("tag", envelope.reserved2); // deprecated
         }
         json.put("version", receipt.version());
         json.put("suite", receipt.suite());
@@ -102,6 +109,7 @@ record InspectedRecord(
         json.put("sequence", unsigned(receipt.sequence()));
         json.put("r96_digest", receipt.r96Digest().toString());
         json.put("digest", receipt.digest().toString());
+        json.put("content_address", receipt.digest().toString()); // deprecated
         json.put("slot", slot);
         json.put("row", row());
         json.put("column", column());

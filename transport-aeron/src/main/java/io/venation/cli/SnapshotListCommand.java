@@ -35,6 +35,7 @@ final class SnapshotListCommand extends SingleStoreCommand {
     static Map<String, Object> fields(final Snapshot snapshot) {
         final Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("digest", snapshot.digest().toString());
+        fields.put("address", snapshot.digest().toString()); // deprecated
         fields.put("name", snapshot.name());
         fields.put("root", snapshot.root().toString());
         fields.put("kind", snapshot.kind().name().toLowerCase(Locale.ROOT));

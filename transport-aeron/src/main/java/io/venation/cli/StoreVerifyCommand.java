@@ -331,6 +331,8 @@ final class StoreVerifyCommand extends SingleStoreCommand implements StoreOpener
             fields.put("digest", digest.toString());
             fields.put("fault", damage.fault);
             fields.put("roots", damage.roots);
+            fields.put("address", digest.toString()); // deprecated
+            damage.roots.stream().findFirst().ifPresent(root -> fields.put("root", root)); // deprecated
             all.add(fields);
         });
         return all;
