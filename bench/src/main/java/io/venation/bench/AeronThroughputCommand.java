@@ -1,13 +1,25 @@
 package io.venation.bench;
 
+import io.aeron.driver.MediaDriver;
 import io.venation.aeron.LatticePlane;
-import io.venation.aeron.PlaneContext;
+import io.venation.nativehash.ProcessDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import picocli.CommandLine.Option;
 
-/** Measures raw and sealed frames over one Aeron channel, with the settings of {@link LatticePlane}. */
+/** Measures raw and sealed frames over one Aeron channel. */
 abstract class AeronThroughputCommand extends ThroughputCommand {
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+
+    @Option(
+            names = "--sweep",
+            description =
+                    "Try other term lengths, MTUs, driver threads and sleep times. Deprecated: use `venation tune`.")
+    private boolean sweep;
+
     @Option(
             names = "--workers",
             paramLabel = "N",
@@ -20,23 +32,53 @@ abstract class AeronThroughputCommand extends ThroughputCommand {
 
     final void measure(final String what, final String channel)
             throws IOException, InterruptedException, ExecutionException {
+        if (sweep) {
+            sweep(what, channel);
+            return;
+        }
         try (LatticePlane plane = LatticePlane.launch()) {
-            final AeronWays aeron = new AeronWays(plane);
-            final Throughput throughput = ways(aeron);
-            if (workers == 0) {
-                measure(what, "", throughput);
-                return;
+            measure(what, "", channel, plane, this::ways);
+        }
+    }
+
+    private void sweep(final String what, final String channel)
+            throws IOException, InterruptedException, ExecutionException {
+        final Path place =
+                Files.isWritable(SHARED_MEMORY) ? SHARED_MEMORY : Path.of(System.getProperty("java.io.tmpdir"));
+        final Function<AeronWays, Throughput> ways =
+                aeron -> new Throughput().add(RAW, () -> aeron.raw(channel)).add(SEALED, () -> aeron.sealed(channel));
+        for (final SweepSetting setting : SweepSetting.of(channel)) {
+            try (ProcessDirectory directory = ProcessDirectory.create(place);
+                    MediaDriver driver = setting.launchDriver(directory.path());
+                    LatticePlane plane = LatticePlane.connect(setting.context(driver))) {
+                measure(what, setting.label(), channel, plane, ways);
             }
-            try (LatticePlane many = LatticePlane.connect(new PlaneContext()
-                    .aeronDirectoryName(plane.aeron().context().aeronDirectoryName())
-                    .sealWorkers(workers)
-                    .verifyWorkers(workers))) {
-                final String variant = SEALED + ", " + workers + "+" + workers + " workers";
-                measure(
-                        what,
-                        "",
-                        throughput.add(variant, () -> new SealedAeronWay(many, channel, aeron.nextStreamId())));
-            }
+        }
+    }
+
+    private void measure(
+            final String what,
+            final String setting,
+            final String channel,
+            final LatticePlane plane,
+            final Function<AeronWays, Throughput> ways)
+            throws InterruptedException, ExecutionException {
+        final AeronWays aeron = new AeronWays(plane);
+        final Throughput throughput = ways.apply(aeron);
+        if (workers == 0) {
+            measure(what, setting, throughput);
+            return;
+        }
+        try (LatticePlane many = LatticePlane.connect(plane.context()
+                .clone()
+                .aeronDirectoryName(plane.aeron().context().aeronDirectoryName())
+                .sealWorkers(workers)
+                .verifyWorkers(workers))) {
+            final String variant = SEALED + ", " + workers + "+" + workers + " workers";
+            measure(
+                    what,
+                    setting,
+                    throughput.add(variant, () -> new SealedAeronWay(many, channel, aeron.nextStreamId())));
         }
     }
 }
