@@ -43,6 +43,7 @@ final class BoundariesTest {
             "frame",
             "receipt",
             "seal",
+            "flow",
             "ring",
             "store",
             "journal",

@@ -4,7 +4,7 @@ package io.venation.aeron;
  * Receives frames in blocks. Called on the polling thread. If a method throws, the poll rethrows. The block then counts
  * as consumed, and no other frame is lost.
  */
-public interface FrameBlockHandler extends RejectHandler {
+public interface FrameBlockHandler extends ForwardingRejectHandler {
     /**
      * Receives contiguous verified frames.
      *
