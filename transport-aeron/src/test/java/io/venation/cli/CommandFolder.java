@@ -1,0 +1,90 @@
+package io.venation.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.venation.transfer.TreeComparison;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Runs command lines on the files of a test. In a line, a word that starts with {@code ./} is a path in the folder. */
+record CommandFolder(Path path) {
+    /** Unpacks an archive that {@code src/test/sh/record-data} has written, with its modes and times. */
+    static CommandFolder unpack(final String archive, final Path path) throws IOException, InterruptedException {
+        final Path file = path.resolve(archive + ".tar.xz");
+        try (InputStream in = CommandFolder.class.getResourceAsStream(archive + ".tar.xz")) {
+            Files.copy(in, file);
+        }
+        final Process tar = new ProcessBuilder(
+                        "tar", "-xJpf", file.toString(), "--no-same-owner", "-C", path.toString())
+                .redirectErrorStream(true)
+                .start();
+        final String output = new String(tar.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(0, tar.waitFor(), output);
+        return new CommandFolder(path);
+    }
+
+    String[] words(final String line) {
+        return Stream.of(line.split(" "))
+                .map(word ->
+                        word.startsWith("./") ? path.resolve(word).normalize().toString() : word)
+                .toArray(String[]::new);
+    }
+
+    CommandRun run(final String line) {
+        return CommandRun.of(words(line));
+    }
+
+    /** Returns the output of a command, which must succeed. */
+    String output(final String line) {
+        return outputOf(run(line));
+    }
+
+    static String outputOf(final CommandRun run) {
+        assertEquals(0, run.exitCode(), run::toString);
+        return run.out();
+    }
+
+    /** Repeats a command until it succeeds, for example after an election, and returns its output. */
+    String await(final String line) throws InterruptedException {
+        return await(line, _ -> true);
+    }
+
+    /** Repeats a command until it succeeds with the expected output, and returns that. */
+    String await(final String line, final Predicate<String> isExpected) throws InterruptedException {
+        final long startNs = System.nanoTime();
+        while (true) {
+            final CommandRun run = run(line);
+            if (run.exitCode() == 0 && isExpected.test(run.out())) {
+                return run.out();
+            }
+            assertTrue(System.nanoTime() - startNs < TimeUnit.MINUTES.toNanos(2), () -> line + ": " + run);
+            Thread.sleep(500);
+        }
+    }
+
+    /** Checks that a command prints each field of the recorded JSON lines, with its value. */
+    void assertPrints(final String recordedFile, final String line) throws IOException {
+        final List<String> recorded = Files.readAllLines(path.resolve(recordedFile));
+        final List<String> printed = output(line + " --json").lines().toList();
+        assertEquals(recorded.size(), printed.size(), line);
+        for (int i = 0; i < recorded.size(); i++) {
+            final Map<String, Object> fields = Json.parse(printed.get(i));
+            Json.parse(recorded.get(i))
+                    .forEach((name, value) -> assertEquals(value, fields.get(name), line + ": " + name));
+        }
+    }
+
+    /** Checks that a directory has the contents of {@code ./source}. */
+    void assertCopy(final String name) throws IOException {
+        TreeComparison.assertSameContents(path.resolve("source"), path.resolve(name), name);
+    }
+}

@@ -1,0 +1,152 @@
+package io.venation.cli;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.venation.aeron.FreePort;
+import io.venation.security.KeyDirectory;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Opens the stores, receipts, journals and keys that earlier commits have written, and compares the JSON with theirs. */
+@Timeout(180)
+final class StoredFilesTest {
+    @TempDir
+    private Path path;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef"})
+    void shouldRestoreAndExtendTheStore(final String archive) throws Exception {
+        final CommandFolder folder = CommandFolder.unpack(archive, path);
+        folder.assertPrints("list.json", "snapshot list --store ./store");
+        folder.assertPrints("verify.json", "store verify --store ./store");
+
+        folder.output("snapshot create tuesday ./receipts --store ./store");
+        folder.output("store sweep --store ./store");
+
+        folder.output("store verify --store ./store");
+        folder.output("snapshot restore monday ./restored --store ./store");
+        folder.assertCopy("restored");
+        assertEquals("hello", folder.output("store cat hello --store ./store"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef"})
+    void shouldReadTheStoreWithSha3(final String archive) throws Exception {
+        final CommandFolder folder = CommandFolder.unpack(archive, path);
+
+        folder.output("store get " + recorded("put.json").get("root") + " ./restored --store ./sha3");
+
+        folder.assertCopy("restored");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef"})
+    void shouldContinueToFollow(final String archive) throws Exception {
+        final CommandFolder folder = CommandFolder.unpack(archive, path);
+        folder.output("snapshot create tuesday ./source/hello.txt --store ./store");
+
+        final Map<String, Object> result =
+                lastLine(folder.output("snapshot sync ./store ./replica --follow --until-current --json"));
+
+        assertTrue(result.keySet().containsAll(recorded("follow.json").keySet()), result::toString);
+        assertEquals(
+                List.of(1, 0, 0),
+                Stream.of("pins", "restarts", "owed").map(result::get).toList());
+        assertEquals("hello", folder.output("store cat tuesday --store ./replica"));
+        folder.output("snapshot restore monday ./restored --store ./replica");
+        folder.assertCopy("restored");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef"})
+    void shouldVerifyTheReceipts(final String archive) throws Exception {
+        CommandFolder.unpack(archive, path).assertPrints("inspect.json", "inspect ./receipts");
+    }
+
+    @Test
+    void shouldReportDamageWithTheDeprecatedFields() throws Exception {
+        final CommandFolder folder = CommandFolder.unpack("files-dd52d43f", path);
+        try (RandomAccessFile segment =
+                new RandomAccessFile(path.resolve("sha3/segment-00000000").toFile(), "rw")) {
+            final byte[] start = new byte[(int) Math.min(segment.length(), 8 << 20)];
+            segment.readFully(start);
+            segment.seek(new String(start, ISO_8859_1).indexOf("line 2500"));
+            segment.write('L');
+        }
+
+        final List<?> damaged = (List<?>)
+                lastLine(folder.run("store verify --store ./sha3 --json").out()).get("damaged");
+
+        final Map<?, ?> frame = (Map<?, ?>) damaged.getFirst();
+        assertEquals(frame.get("digest").toString(), frame.get("address"));
+        assertEquals(recorded("put.json").get("root"), frame.get("root"));
+    }
+
+    @Test
+    void shouldPrintTheReservedBytesOfAnEnvelope() throws IOException {
+        final byte[] frame = Recording.of("0.1.0").messages("file/frames").getFirst();
+        frame[4] = 7;
+        frame[31] = 9;
+
+        final Map<String, Object> fields =
+                lastLine(CommandRun.withInput(frame, "inspect", "-", "--json").out());
+
+        assertEquals(7, fields.get("key_epoch"));
+        assertEquals("00".repeat(15) + "09", fields.get("tag"));
+    }
+
+    @Test
+    void shouldContinueTheLinkWithItsKeys() throws Exception {
+        final CommandFolder folder = CommandFolder.unpack("files-853a9eef", path);
+        folder.assertPrints("frame.proof.json", "inspect ./frame.proof");
+        Files.write(path.resolve("new.proof"), folder.run("link prove ./sink 1").outBytes());
+        assertEquals(
+                recorded("frame.proof.json").get("digest"),
+                lastLine(folder.output("inspect ./new.proof --json")).get("digest"));
+        CommandFolder.outputOf(CommandRun.withInput("three\n".getBytes(UTF_8), folder.words("link write ./orders")));
+        final String address = FreePort.findAddress();
+
+        try (Forked source = new TestNode(path.resolve("source-keys"))
+                        .start(folder.words("link source ./orders --page 0 --listen " + address));
+                Forked sink = new TestNode(path.resolve("sink-keys"))
+                        .start(folder.words("link sink " + address + " ./sink --page 0"))) {
+            folder.await("link read ./sink", "one\ntwo\nthree\n"::equals);
+            for (final Forked site : List.of(sink, source)) {
+                site.signal("TERM");
+                site.outcome();
+            }
+        }
+    }
+
+    @Test
+    void shouldOpenTheRotatedKeyWithItsPassword() throws Exception {
+        final Path keys = CommandFolder.unpack("files-853a9eef", path).path().resolve("rotated-keys");
+
+        assertEquals(
+                Files.readString(path.resolve("rotated-keys.id")).strip(),
+                new KeyDirectory(keys, "recorded".toCharArray()).key().id().toString());
+        assertThrows(IOException.class, new KeyDirectory(keys, "wrong".toCharArray())::key);
+    }
+
+    private Map<String, Object> recorded(final String name) throws IOException {
+        return lastLine(Files.readString(path.resolve(name)));
+    }
+
+    private static Map<String, Object> lastLine(final String text) throws IOException {
+        return Json.parse(text.lines().toList().getLast());
+    }
+}
