@@ -29,7 +29,7 @@ final class LongTestsTest {
         final Pattern length = Pattern.compile(Stream.concat(
                         found("pom.xml", "<(venation\\.[a-z.]+)>\\$\\{(?!maven|venation)")
                                 .map(name -> '"' + name + '"'),
-                        Stream.of("extends Scenario" + "Contract", "TestTrees" + ".ROUNDS"))
+                        Stream.of("extends Scenario" + "Contract", "TestTrees" + ".ROUNDS", "VENATION" + "_RELEASED"))
                 .collect(Collectors.joining("|")));
         final Set<String> longer = new TreeSet<>();
         for (final String module : List.of("native", "hashing", "dataplane", "tuning", "transport-aeron", "bench")) {

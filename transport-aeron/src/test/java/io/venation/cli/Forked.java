@@ -71,8 +71,7 @@ public final class Forked implements AutoCloseable {
         return startJvm(java(FAST_COMPILER, asLine, VenationMain.class.getName()), Map.of(), arguments);
     }
 
-    private static Forked startJvm(
-            final List<String> jvm, final Map<String, String> environment, final String... arguments)
+    static Forked startJvm(final List<String> jvm, final Map<String, String> environment, final String... arguments)
             throws IOException {
         final List<String> command = new ArrayList<>(jvm);
         command.addAll(Arrays.asList(arguments));
