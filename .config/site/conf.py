@@ -34,6 +34,7 @@ SECTIONS = {
         "tuning/README",
         "bench/README",
         ".github/STABILITY",
+        ".github/UPGRADE",
         "CHANGELOG",
     ],
     "Understand": [
