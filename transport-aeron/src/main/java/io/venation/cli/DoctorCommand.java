@@ -214,6 +214,8 @@ public final class DoctorCommand implements VenationCommand {
         fields.put("evidence", finding.evidence());
         fields.put("advice", finding.advice());
         fields.put("command", finding.command());
+        fields.put("status", finding.severity() == Severity.OK ? "ok" : "warn"); // deprecated
+        fields.put("finding", finding.evidence()); // deprecated
         return fields;
     }
 }
