@@ -5,6 +5,7 @@ import io.venation.ledger.Epoch;
 import io.venation.node.Message;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreFiles;
+import io.venation.store.internal.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -61,16 +62,19 @@ final class CertificateFiles implements AutoCloseable {
 
     private void open(final Epoch epoch) throws IOException {
         close();
-        Files.createDirectories(directory);
+        PrivateFiles.createDirectories(directory);
         deleteOld(epoch.number()); // first, because the disk can be full
         file = StoreFiles.open(
                 directory.resolve(epoch.number() + SUFFIX),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE,
                 LinkOption.NOFOLLOW_LINKS);
-        final String header = Branches.header(network, epoch);
-        length = file.size() <= header.length() ? 0 : file.size();
-        write(length == 0 ? header : ""); // the last line can be cut off
+        length = 0;
+        write(Branches.header(network, epoch)); // also repairs a damaged one
+        if (file.size() > length) {
+            length = file.size();
+            write(""); // the last line can be cut off
+        }
         opened = epoch;
     }
 
