@@ -45,6 +45,9 @@ import io.venation.security.NodeKey;
 import io.venation.store.MappedFrameStore;
 import io.venation.store.RootedStore;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -338,7 +341,7 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         final Message state;
         final Message consensusState;
         try {
-            state = host.state();
+            state = readHistory();
             consensusState = consensusHost.state();
             if (consensusState == null && directory.hasVoted(founding.network())) {
                 throw new IOException(directory.stateFile(CONSENSUS)
@@ -357,6 +360,28 @@ public final class ClusterLedger implements Ledger, AutoCloseable {
         keep();
         turn();
         return true;
+    }
+
+    /** Reads the epochs. Other nodes can prove them again. But without them, a lone member would free the only copy of its state. */
+    private Message readHistory() throws IOException {
+        final Path file = directory.stateFile(EPOCHS);
+        if (DirectoryCheck.intactState(directory, EPOCHS) == null) {
+            final Epoch joined = MemberFiles.namedEpoch(directory);
+            if (joined != null
+                    && joined.number() > 1
+                    && joined.members().size() == 1
+                    && !EpochMember.directory(site, founding.latest()).exists()
+                    && Files.exists(directory.ledger().resolve("store"))) {
+                throw new IOException(file + ": is missing or damaged. Restore it from a copy");
+            }
+            if (Files.exists(file)) {
+                Files.move(
+                        file, directory.ledger().resolve(LogCheck.LOST + EPOCHS), StandardCopyOption.REPLACE_EXISTING);
+                errors.onError(new IOException(
+                        file + ": was damaged. The node rebuilds it, without provisional writes that only it had"));
+            }
+        }
+        return host.state();
     }
 
     /** The next action can run on the thread of a {@link LedgerService}. */

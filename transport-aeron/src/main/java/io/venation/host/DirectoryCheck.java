@@ -45,7 +45,7 @@ final class DirectoryCheck {
             reports.accept(directory.keys().path().resolve(KeyDirectory.TRUSTED) + ": " + fault
                     + ". Correct or delete the line");
         }
-        final boolean hasOverlay = intactState(VenationNode.OVERLAY) != null;
+        final boolean hasOverlay = intactState(directory, VenationNode.OVERLAY) != null;
         checkNetwork(hasOverlay ? directory.overlayState() : null, hasJoinLine);
         if (!hasOverlay && !hasJoinLine && directory.founding() != null && hasOtherNodes()) {
             // Alone, the node could find no other one, or admit removed ones.
@@ -75,14 +75,14 @@ final class DirectoryCheck {
     /** Makes the copy for the next check, after the node has founded or joined its network. */
     void copyNetwork() throws IOException {
         final byte[] line = Files.readAllBytes(network);
-        if (!Arrays.equals(line, intactState(NETWORK_COPY))) {
+        if (!Arrays.equals(line, intactState(directory, NETWORK_COPY))) {
             directory.state(NETWORK_COPY, line);
         }
     }
 
     private void checkNetwork(final Message overlay, final boolean hasJoinLine) throws IOException {
         final boolean exists = Files.exists(network, LinkOption.NOFOLLOW_LINKS);
-        final byte[] copy = intactState(NETWORK_COPY);
+        final byte[] copy = intactState(directory, NETWORK_COPY);
         if (!exists && (copy == null || hasJoinLine) && Files.notExists(directory.ledger())) { // a new node
             Files.deleteIfExists(directory.path().resolve(NETWORK_COPY));
             return;
@@ -149,13 +149,13 @@ final class DirectoryCheck {
     /** Deletes a damaged state that the node can get from the other nodes. */
     private void discardIfDamaged(final String name) throws IOException {
         final Path file = directory.path().resolve(name);
-        if (intactState(name) == null && Files.deleteIfExists(file)) {
+        if (intactState(directory, name) == null && Files.deleteIfExists(file)) {
             reports.accept(file + ": was damaged. The node rebuilds it");
         }
     }
 
     /** Returns a state, or null if it is missing or damaged. */
-    private byte[] intactState(final String name) throws IOException {
+    static byte[] intactState(final NodeDirectory directory, final String name) throws IOException {
         try {
             return directory.state(name);
         } catch (final FileSystemException e) { // for example, a wrong owner

@@ -139,10 +139,15 @@ final class MemberFiles implements AutoCloseable {
      * It has no checksum, so only an exact match counts.
      */
     boolean isNamedAsJoined(final Epoch epoch) {
+        return epoch.equals(namedEpoch(directory));
+    }
+
+    /** Returns the epoch in {@code keys/epoch}; null if the file is missing or unreadable. The next epoch replaces it. */
+    static Epoch namedEpoch(final NodeDirectory directory) {
         try {
-            return epoch.equals(directory.joinedEpoch());
-        } catch (final IOException _) { // the next epoch replaces the file
-            return false;
+            return directory.joinedEpoch();
+        } catch (final IOException _) {
+            return null;
         }
     }
 

@@ -781,6 +781,25 @@ final class ClusterLedgerTest {
                 CONDITION_FAILED, submit(again, "PAID-IN-FULL", true).get().result());
     }
 
+    @Test
+    void shouldRebuildItsHistoryUnlessItIsTheOnlyMember() throws Exception {
+        final int[] ports = {FreePort.find(PORT_COUNT), FreePort.find(PORT_COUNT)};
+        final VenationNode member = launch("a", ports[0], null);
+        launch("b", ports[1], member.invite(DAY_MS)).close();
+        member.ledger().replaceMembers(List.of(member.id()));
+        awaitEpoch(member, 2);
+        Files.writeString(folder.resolve("b/epochs"), "damaged");
+        put(launch("b", ports[1], null), "one", true);
+        assertTrue(errors.removeFirst().getMessage().startsWith(folder.resolve("b/epochs") + ": was damaged"));
+        Turns.until(() -> Files.notExists(folder.resolve("a/ledger/epoch-1-0")));
+        nodes.forEach(VenationNode::close);
+        Files.delete(folder.resolve("a/epochs"));
+        assertEquals(
+                folder.resolve("a/epochs") + ": is missing or damaged. Restore it from a copy",
+                assertThrows(IOException.class, () -> launch("a", ports[0], null))
+                        .getMessage());
+    }
+
     /** The running member still has the right state, so it can hand it over to a new log. */
     @Test
     void shouldBeginANewLogIfTheArchiveFindsDamage() throws Exception {
