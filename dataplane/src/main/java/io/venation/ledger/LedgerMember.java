@@ -117,7 +117,8 @@ final class LedgerMember {
         }
     }
 
-    private void sign() {
+    /** Signs the latest state of the machine, if it is new. */
+    void sign() {
         final LedgerState state = machine.state();
         if (state == signed || state == null) {
             return;

@@ -260,6 +260,9 @@ public class LedgerNode implements Protocol, Ledger, LedgerProtocol.Listener {
         final LedgerMember member = member(epoch);
         final byte[] block = member.machine().resume(state);
         members.put(member);
+        // A crash can have lost the certificate of this state. A lagging member needs it, because the blocks before are
+        // freed.
+        host.after(0, () -> run(epoch, LedgerMember::sign));
         return block;
     }
 

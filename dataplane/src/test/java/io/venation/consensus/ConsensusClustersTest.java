@@ -187,6 +187,25 @@ final class ConsensusClustersTest {
         assertEquals(0, missingCount());
     }
 
+    /** The others have saved a state and freed its blocks, but have not recorded its certificate. The lagging member needs one of the two. */
+    @Test
+    void shouldCatchUpAfterACrashOfAllMembers() {
+        start(1, 4, EnumSet.noneOf(Fault.class));
+        replaceMembers(nodes, Epoch.Trust.NOBODY, 1);
+        world.run(3_000);
+        world.crash(nodes.get(3));
+        for (int i = 0; i < 100; i++) {
+            submit(0, true);
+            world.run(100);
+        }
+        nodes.forEach(world::crash);
+        nodes.subList(1, 4).forEach(world::start);
+        world.run(100);
+        submit(1, true);
+        world.run(30_000);
+        assertTrue(outcomes.containsKey(submittedCount - 1));
+    }
+
     /** The members keep all blocks since the last state on their disks. Anybody can submit entries without an effect. */
     @Test
     void shouldNotKeepEntriesWithoutAnEffect() {
