@@ -79,11 +79,11 @@ final class LedgerAudit implements AutoCloseable {
     /** Damages files of one node, and waits until it is healthy. */
     void damageDisk() throws IOException {
         trial.diskFaults().inject(random, () -> {
- work.slow(false);
- letClientsWork();
- work.slow(true);
-});
- work.slow(false);
+            work.slow(false);
+            letClientsWork();
+            work.slow(true);
+        });
+        work.slow(false);
         if (work.chain().conflict() != null) {
             throw new CommandFailure(work.chain().conflict());
         }

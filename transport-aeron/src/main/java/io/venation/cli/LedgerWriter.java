@@ -103,9 +103,9 @@ final class LedgerWriter implements Runnable {
                     } else {
                         write(client, key, "v" + id);
                     }
- if (work.isSlow) {
- LockSupport.parkNanos(SLOW_NS);
-}
+                    if (work.isSlow) {
+                        LockSupport.parkNanos(SLOW_NS);
+                    }
                 }
             } catch (final IOException
                     | UncheckedIOException
