@@ -120,7 +120,8 @@ final class DiskFaults {
     }
 
     private static DiskFault anyFault(final Random random) {
-        return DiskFault.values()[random.nextInt(DiskFault.values().length)];
+        final List<DiskFault> faults = List.of(DiskFault.values());
+        return faults.get(random.nextInt(faults.size()));
     }
 
     /** Damages one of the files, and returns it. Returns null if the fault would change none of them. */
