@@ -2,6 +2,7 @@ package io.venation.host;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.venation.ledger.Epoch;
 import io.venation.node.Message;
 import io.venation.overlay.Overlay;
 import io.venation.receipt.Digest;
@@ -61,13 +62,16 @@ final class DirectoryCheck {
         }
     }
 
-    /** Returns whether a node has joined another one, or has admitted one. */
+    /** Returns whether a node has joined another one, or may have admitted one. */
     private boolean hasOtherNodes() throws IOException {
         final boolean isFounder = directory
                 .founding()
                 .founder()
                 .equals(directory.keys().key().id().digest());
+        final Epoch joined = MemberFiles.namedEpoch(directory);
         return !isFounder
+                || (joined != null && joined.members().size() > 1)
+                || !directory.keys().trusted().faults().isEmpty() // a damaged line can have named a member
                 || directory.keys().trusted().nodes().stream()
                         .anyMatch(node -> node.permissions().contains(Permission.MEMBER));
     }

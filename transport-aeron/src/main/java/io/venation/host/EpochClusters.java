@@ -316,7 +316,8 @@ final class EpochClusters implements Clusters {
                 return true;
             }
             final boolean hasLog = log.exists() && !site.isDamaged(log);
-            if (!hasLog && epoch.equals(history.latest())) { // the logs of earlier epochs are deleted
+            // The logs of earlier epochs are deleted. The record knows them even if the node has lost its history.
+            if (!hasLog && epoch.equals(history.latest()) && !files.record().hasLeft(epoch)) {
                 lost = epoch;
                 site.errors()
                         .onError(

@@ -145,7 +145,10 @@ public final class KeyDirectory {
             } catch (final FileSystemException e) {
                 throw e;
             } catch (final IOException e) {
-                throw new IOException(file + ": " + e.getMessage() + ". Restore it from a copy", e);
+                throw new IOException(
+                        file + ": is damaged" + (e.getMessage() == null ? "" : " (" + e.getMessage() + ")")
+                                + ". Restore it from a copy",
+                        e);
             }
             keyVersion = version;
         }

@@ -86,6 +86,14 @@ final class DirectoryCheckTest {
     }
 
     @Test
+    void shouldHaltAFounderThatHasLostBothListsOfItsPeers() throws IOException {
+        launch("a", null).close();
+        Files.writeString(folder.resolve("a/overlay"), "damaged");
+        Files.write(folder.resolve("a/keys/trusted"), new byte[400]);
+        assertHalt("a", "overlay", "--join LINE");
+    }
+
+    @Test
     void shouldHaltWithoutItsPeersOrWithAnotherNetworkId() throws Exception {
         try (VenationNode first = launch("a", null)) {
             final Invitation invitation = first.invite(TimeUnit.HOURS.toMillis(1));

@@ -92,6 +92,12 @@ public record MemberRecord(Digest ledger, long sequence, Joined joined, List<Sig
                 || (epoch.number() == joined.number && epoch.attempt() > joined.attempt);
     }
 
+    /** Returns whether the node knew that an epoch was over. It joins the next one before that one begins. */
+    public boolean hasLeft(final Epoch epoch) {
+        return joined.number > epoch.number() + 1
+                || signed.stream().anyMatch(each -> each.state.epoch() == epoch.number() + 1);
+    }
+
     private static long lastRecovery(final EpochHistory history) {
         return history.proofs().stream()
                 .filter(Recovery.class::isInstance)
