@@ -114,13 +114,16 @@ final class LedgerAudit implements AutoCloseable {
             trial.awaitLedger(node);
         }
         trial.awaitSameState();
+        // Each copy must contain all answered commands. But a new epoch can still reach one copy before another, so the
+        // reads overlap.
+        final long startNs = System.nanoTime();
         final Set<String> keys = events.stream().map(Event::key).collect(Collectors.toCollection(TreeSet::new));
         for (final TriedNode node : nodes) {
             if (node.disk().damaged().isEmpty() && node.errors().contains(ReplicatedStateMachine.OTHER_STATE)) {
                 return "node " + node.number() + " has had another state than the majority";
             }
             trial.await("node " + node.number() + " provides the map", () -> {
-                events.addAll(read(node.client(), keys));
+                events.addAll(read(node.client(), keys, startNs));
                 return true;
             });
         }
@@ -128,7 +131,7 @@ final class LedgerAudit implements AutoCloseable {
     }
 
     /** Reads all keys, and proves the first one. */
-    private List<Event> read(final NodeClient client, final Set<String> keys) throws IOException {
+    private List<Event> read(final NodeClient client, final Set<String> keys, final long startNs) throws IOException {
         final StateProof proof = client.state(false);
         work.chain().add(proof.state());
         final Map<String, byte[]> map = new HashMap<>();
@@ -140,7 +143,7 @@ final class LedgerAudit implements AutoCloseable {
         }
         final long nowNs = System.nanoTime();
         return keys.stream()
-                .map(key -> LedgerWriter.readOf(key, map.get(key), proof.state().height(), nowNs, nowNs))
+                .map(key -> LedgerWriter.readOf(key, map.get(key), proof.state().height(), startNs, nowNs))
                 .toList();
     }
 }
