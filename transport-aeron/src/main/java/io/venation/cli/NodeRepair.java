@@ -102,7 +102,8 @@ final class NodeRepair {
         }
         trial.print("node " + node.number() + " has halted, and gets its remedy: " + line);
         node.kill();
-        boolean joins = applied.stream().anyMatch(each -> each.action() == Remedy.Action.NEW_KEY);
+        boolean joins = applied.stream()
+                .anyMatch(each -> each.action() == Remedy.Action.NEW_KEY || each.action() == Remedy.Action.JOIN);
         switch (remedy.action()) {
             case RESTORE -> node.disk().restore(remedy.file());
             case DELETE -> IoUtil.delete(remedy.file().toFile(), false);

@@ -34,7 +34,7 @@ record Remedy(Action action, Path file) {
         if (file == null) {
             return null;
         }
-        final Matcher part = Pattern.compile("Delete " + Pattern.quote(directory + "/") + "([\\w/.-]*\\w)")
+        final Matcher part = Pattern.compile("[Dd]elete " + Pattern.quote(directory + "/") + "([\\w/.-]*\\w)")
                 .matcher(line);
         if (part.find()) {
             return new Remedy(Action.DELETE, directory.resolve(part.group(1)));

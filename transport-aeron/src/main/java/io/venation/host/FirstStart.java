@@ -99,7 +99,8 @@ final class FirstStart {
         }
         ask(context, List.of(Permission.MEMBER), client -> {
             if (!client.join(context).equals(known)) {
-                throw refusal;
+                throw new IOException(refusal.getMessage() + ". If "
+                        + directory.path().resolve("network") + " is damaged, restore it from a copy");
             }
             return known;
         });

@@ -94,6 +94,18 @@ final class DirectoryCheckTest {
     }
 
     @Test
+    void shouldNameItsNetworkFileIfTheRemedyLeadsToAnotherNetwork() throws IOException {
+        launch("b", null).close();
+        Files.writeString(folder.resolve("b/overlay"), "damaged");
+        try (VenationNode other = launch("a", null)) {
+            final Invitation invitation = other.invite(TimeUnit.HOURS.toMillis(1));
+            final String line = assertThrows(IOException.class, () -> launch("b", invitation))
+                    .getMessage();
+            assertTrue(line.contains(folder.resolve("b/network") + " is damaged, restore it"), line);
+        }
+    }
+
+    @Test
     void shouldHaltWithoutItsPeersOrWithAnotherNetworkId() throws Exception {
         try (VenationNode first = launch("a", null)) {
             final Invitation invitation = first.invite(TimeUnit.HOURS.toMillis(1));
