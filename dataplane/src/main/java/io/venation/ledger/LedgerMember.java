@@ -215,7 +215,9 @@ final class LedgerMember {
                 clusters.send(senders.get(receipt.frameProof().leafIndex() + 1), receipt);
             }
         }
-        senders.headMap(certified.height(), true).clear();
+        if (machine.states().contains(certified)) { // otherwise the receipts wait for a later certificate
+            senders.headMap(certified.height(), true).clear();
+        }
         states.onReached(new LedgerMessage.Head(certified, certificate.signatures()));
     }
 }

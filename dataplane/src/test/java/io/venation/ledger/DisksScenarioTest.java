@@ -1,8 +1,13 @@
 package io.venation.ledger;
 
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.venation.sim.Fault;
 import io.venation.sim.PlantedBug;
 import io.venation.sim.ScenarioContract;
+import io.venation.sim.Simulation;
 import java.lang.reflect.Proxy;
+import java.util.EnumSet;
 import org.junit.jupiter.api.Test;
 
 final class DisksScenarioTest extends ScenarioContract {
@@ -19,6 +24,14 @@ final class DisksScenarioTest extends ScenarioContract {
                     (_, method, arguments) ->
                             method.getName().equals("lastSigned") ? null : method.invoke(model, arguments));
         }
+    }
+
+    /** A member has the certified commands with other times, so it has made no state at the certified height. */
+    @Test
+    void shouldSendReceiptsAfterAStateThatTheMemberHasNotMade() {
+        assertNull(new Simulation(DisksScenario::new)
+                .run(8_456_953_248_540_175_348L, EnumSet.of(Fault.LOSS, Fault.PAUSES, Fault.CLOCKS), null)
+                .failure());
     }
 
     @Test
