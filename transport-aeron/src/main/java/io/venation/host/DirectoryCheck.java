@@ -87,7 +87,9 @@ final class DirectoryCheck {
     private void checkNetwork(final Message overlay, final boolean hasJoinLine) throws IOException {
         final boolean exists = Files.exists(network, LinkOption.NOFOLLOW_LINKS);
         final byte[] copy = intactState(directory, NETWORK_COPY);
-        if (!exists && (copy == null || hasJoinLine) && Files.notExists(directory.ledger())) { // a new node
+        final boolean hasLedger =
+                Files.exists(directory.ledger().resolve("store")); // an empty folder can be a mount point
+        if (!exists && (copy == null || hasJoinLine) && !hasLedger) { // a new node
             Files.deleteIfExists(directory.path().resolve(NETWORK_COPY));
             return;
         }
