@@ -17,13 +17,20 @@
     </license>
   </licenses>
 
-  <!-- native <- hashing <- dataplane <- transport-aeron <- bench, and tuning <- transport-aeron -->
+  <!-- A module uses only modules above it. -->
   <modules>
     <module>transport-aeron/src/bom</module>
     <module>native</module>
     <module>hashing</module>
+    <module>dataplane/core</module>
+    <module>dataplane/store</module>
+    <module>dataplane/protocols</module>
     <module>dataplane</module>
     <module>tuning</module>
+    <module>transport-aeron/streams</module>
+    <module>transport-aeron/replication</module>
+    <module>transport-aeron/node</module>
+    <module>transport-aeron/cli</module>
     <module>transport-aeron</module>
     <module>bench</module>
     <module>transport-aeron/src/it/embedding</module>
@@ -61,6 +68,16 @@
     <test.pages/>
     <!-- further options of one module -->
     <test.module.options/>
+    <!-- The tests in dataplane are short, so less inlining saves more time in the compiler than it costs in the tests. -->
+    <test.dataplane.options>-XX:FreqInlineSize=70 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6</test.dataplane.options>
+    <!-- Most tests in transport-aeron start and stop drivers and nodes, and are faster without the optimizing compiler. That compiler can
+         expose races, so the profiles slow and long set level 4. -->
+    <test.compiler.level>1</test.compiler.level>
+    <!-- Level 1 would shrink the code cache to 48 MiB. ClassArchive explains the counters. -->
+    <test.transport.options>-XX:TieredStopAtLevel=${test.compiler.level} -XX:ReservedCodeCacheSize=240m
+      -Daeron.counters.buffer.length=1m</test.transport.options>
+    <!-- tags of the tests that the profile slow adds -->
+    <excludedGroups>slow,large</excludedGroups>
     <junit.version>6.1.3</junit.version>
     <slf4j.version>2.0.17</slf4j.version>
   </properties>
@@ -285,6 +302,40 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
           <version>3.1.0</version>
+          <executions>
+            <!-- The jars dataplane and transport-aeron contain the classes of their nested modules. An empty jar that depends on them would
+                 not do: Maven puts only required modules on the module path, so `requires io.venation.dataplane` would find no class. -->
+            <execution>
+              <id>bundle</id>
+              <phase>none</phase>
+              <goals>
+                <goal>run</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>build-helper-maven-plugin</artifactId>
+          <version>3.6.2</version>
+          <executions>
+            <!-- Modules share helpers of tests as sources. With a test jar, `mvn compile` would fail in a fresh clone. -->
+            <execution>
+              <id>fixtures</id>
+              <phase>none</phase>
+              <goals>
+                <goal>add-test-source</goal>
+              </goals>
+            </execution>
+            <!-- for the jars of sources and Javadoc, so it runs after the compiler -->
+            <execution>
+              <id>bundle-sources</id>
+              <phase>none</phase>
+              <goals>
+                <goal>add-source</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -388,51 +439,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- for other projects; after the phase package, at which the launcher's build ends -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-source-plugin</artifactId>
-        <version>3.4.0</version>
-        <executions>
-          <execution>
-            <id>sources</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>jar-no-fork</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <version>3.12.0</version>
-        <configuration>
-          <quiet>true</quiet>
-          <!-- javac has checked the comments -->
-          <doclint>none</doclint>
-          <notimestamp>true</notimestamp>
-          <detectJavaApiLink>false</detectJavaApiLink>
-          <!-- the generated codecs take longer than everything else -->
-          <excludePackageNames>io.venation.codec:io.venation.codec.*</excludePackageNames>
-          <additionalJOptions>
-            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
-          </additionalJOptions>
-          <additionalOptions>
-            <additionalOption>--add-modules</additionalOption>
-            <additionalOption>jdk.incubator.vector</additionalOption>
-          </additionalOptions>
-        </configuration>
-        <executions>
-          <execution>
-            <id>javadoc</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>jar</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -470,7 +476,8 @@
         <test.pages>-XX:+UseTransparentHugePages -Xlog:pagesize=off:stderr</test.pages>
       </properties>
     </profile>
-    <!-- A jar has the modes of its files. A release must not depend on the umask. transport-aeron makes the packages. -->
+    <!-- Adds the jars of sources and Javadoc. transport-aeron makes the packages. A jar has the modes of its files, and a release must
+         not depend on the umask. -->
     <profile>
       <id>dist</id>
       <build>
@@ -497,8 +504,60 @@
               </execution>
             </executions>
           </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <id>sources</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <quiet>true</quiet>
+              <!-- javac has checked the comments -->
+              <doclint>none</doclint>
+              <notimestamp>true</notimestamp>
+              <detectJavaApiLink>false</detectJavaApiLink>
+              <!-- the generated codecs take longer than everything else -->
+              <excludePackageNames>io.venation.codec:io.venation.codec.*</excludePackageNames>
+              <additionalJOptions>
+                <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+              </additionalJOptions>
+              <additionalOptions>
+                <additionalOption>--add-modules</additionalOption>
+                <additionalOption>jdk.incubator.vector</additionalOption>
+              </additionalOptions>
+            </configuration>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- adds the slow fault tests, and those of gigabytes and of tens of thousands of files; .ci/run uses it -->
+    <profile>
+      <id>slow</id>
+      <properties>
+        <excludedGroups/>
+        <test.compiler.level>4</test.compiler.level>
+      </properties>
     </profile>
     <!-- the tests that also run for a moment in every build, for as long as it takes: 100 GB, minutes, hundreds of kills -->
     <profile>
@@ -538,6 +597,10 @@
         </pluginManagement>
       </build>
       <properties>
+        <excludedGroups>large</excludedGroups>
+        <test.compiler.level>4</test.compiler.level>
+        <!-- The simulations run for hours, so they use the default inlining. -->
+        <test.dataplane.options/>
         <soak.bytes>100g</soak.bytes>
         <soak.slow.bytes>24g</soak.slow.bytes>
         <hostile.datagrams>1000000</hostile.datagrams>
@@ -581,6 +644,10 @@
             <version>3.11.0</version>
             <configuration>
               <java>
+                <includes>
+                  <include>src/main/java/**/*.java</include>
+                  <include>src/test/**/*.java</include>
+                </includes>
                 <palantirJavaFormat>
                   <version>2.103.0</version>
                   <formatJavadoc>false</formatJavadoc>

@@ -9,12 +9,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>dataplane</artifactId>
-  <description>Frame and receipt layouts, sealing and verifying, rings</description>
-
-  <properties>
-    <!-- These tests are short, so less inlining saves more time in the compiler than it costs in the tests. -->
-    <test.module.options>-XX:FreqInlineSize=70 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6</test.module.options>
-  </properties>
+  <description>The modules core, store and protocols in one jar</description>
 
   <dependencies>
     <dependency>
@@ -31,60 +26,66 @@
       <artifactId>chronicle-bytes</artifactId>
       <optional>true</optional>
     </dependency>
-    <dependency>
-      <groupId>uk.co.real-logic</groupId>
-      <artifactId>sbe-tool</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <!-- signs and verifies 5 to 10 times as fast as the JDK, and nodes do both for each message -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
+    <!-- only for the order of the build -->
     <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-simple</artifactId>
-      <scope>test</scope>
+      <groupId>io.venation</groupId>
+      <artifactId>dataplane-protocols</artifactId>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 
   <build>
     <plugins>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <id>generate-codecs</id>
-            <phase>generate-sources</phase>
+            <id>bundle</id>
+            <phase>process-classes</phase>
             <configuration>
-              <arguments combine.children="append">
-                <argument>src/main/sbe/cam.xml</argument>
-                <argument>src/main/sbe/consensus.xml</argument>
-                <argument>src/main/sbe/frame.xml</argument>
-                <argument>src/main/sbe/journal.xml</argument>
-                <argument>src/main/sbe/ledger.xml</argument>
-                <argument>src/main/sbe/merkle.xml</argument>
-                <argument>src/main/sbe/object.xml</argument>
-                <argument>src/main/sbe/overlay.xml</argument>
-                <argument>src/main/sbe/reconciliation.xml</argument>
-                <argument>src/main/sbe/store.xml</argument>
-                <argument>src/main/sbe/tree.xml</argument>
-              </arguments>
+              <target>
+                <sync todir="${project.build.outputDirectory}" overwrite="true">
+                  <fileset dir="core/target/classes"/>
+                  <fileset dir="store/target/classes"/>
+                  <fileset dir="protocols/target/classes"/>
+                </sync>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>bundle-sources</id>
+            <phase>post-integration-test</phase>
+            <configuration>
+              <sources>
+                <source>core/src/main/java</source>
+                <source>core/target/generated-sources/sbe</source>
+                <source>store/src/main/java</source>
+                <source>store/target/generated-sources/sbe</source>
+                <source>protocols/src/main/java</source>
+                <source>protocols/target/generated-sources/sbe</source>
+              </sources>
             </configuration>
           </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <!-- The long simulations run for hours, so they use the default inlining. -->
-    <profile>
-      <id>long</id>
-      <properties>
-        <test.module.options/>
-      </properties>
-    </profile>
-  </profiles>
 </project>

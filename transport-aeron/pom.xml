@@ -9,20 +9,11 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>transport-aeron</artifactId>
-  <description>Aeron profiles, zero-copy publications and subscriptions, the replication link, the venation command</description>
+  <description>The modules streams, replication, node and cli in one jar, and the packages of the venation command</description>
 
   <properties>
     <module.name>io.venation.transport</module.name>
-    <!-- tests of gigabytes and of tens of thousands of files; -DexcludedGroups= runs them too, as .ci/run does -->
-    <excludedGroups>large</excludedGroups>
-    <!-- Most of these tests start and stop drivers and nodes, and are faster without the optimizing compiler. That compiler can expose
-         races, so .ci/run and the profile long set level 4. -->
-    <test.compiler.level>1</test.compiler.level>
-    <!-- Level 1 would shrink the code cache to 48 MiB. ClassArchive explains the counters. -->
-    <test.module.options>-XX:TieredStopAtLevel=${test.compiler.level} -XX:ReservedCodeCacheSize=240m
-      -Daeron.counters.buffer.length=1m</test.module.options>
-    <!-- the launcher builds without the archive -->
-    <archive.skip>false</archive.skip>
+    <archive.skip>true</archive.skip>
   </properties>
 
   <dependencies>
@@ -79,10 +70,17 @@
       <artifactId>chronicle-bytes</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- only for the order of the build -->
     <dependency>
-      <groupId>uk.co.real-logic</groupId>
-      <artifactId>sbe-tool</artifactId>
+      <groupId>io.venation</groupId>
+      <artifactId>transport-aeron-cli</artifactId>
       <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -93,28 +91,7 @@
   </dependencies>
 
   <build>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-        <filtering>true</filtering>
-        <includes>
-          <include>**/version.properties</include>
-        </includes>
-      </resource>
-      <resource>
-        <directory>src/main/resources</directory>
-        <excludes>
-          <exclude>**/version.properties</exclude>
-        </excludes>
-      </resource>
-    </resources>
     <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <forkCount>${test.transport.processes}</forkCount>
-        </configuration>
-      </plugin>
       <!-- target/lib: the command runs from there, in a checkout and in the archive -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -125,21 +102,6 @@
           <classpathScope>runtime</classpathScope>
         </configuration>
         <executions>
-          <execution>
-            <id>generate-codecs</id>
-            <phase>generate-sources</phase>
-            <configuration>
-              <arguments combine.children="append">
-                <argument>src/main/sbe/cluster.xml</argument>
-                <argument>src/main/sbe/link.xml</argument>
-                <argument>src/main/sbe/node.xml</argument>
-                <argument>src/main/sbe/peer.xml</argument>
-                <argument>src/main/sbe/security.xml</argument>
-                <argument>src/main/sbe/session.xml</argument>
-                <argument>src/main/sbe/transfer.xml</argument>
-              </arguments>
-            </configuration>
-          </execution>
           <execution>
             <id>build-product</id>
             <phase>package</phase>
@@ -221,24 +183,62 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>bundle</id>
+            <phase>process-classes</phase>
+            <configuration>
+              <target>
+                <sync todir="${project.build.outputDirectory}" overwrite="true">
+                  <fileset dir="streams/target/classes"/>
+                  <fileset dir="replication/target/classes"/>
+                  <fileset dir="node/target/classes"/>
+                  <fileset dir="cli/target/classes"/>
+                </sync>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>bundle-sources</id>
+            <phase>post-integration-test</phase>
+            <configuration>
+              <sources>
+                <source>streams/src/main/java</source>
+                <source>streams/target/generated-sources/sbe</source>
+                <source>replication/src/main/java</source>
+                <source>replication/target/generated-sources/sbe</source>
+                <source>node/src/main/java</source>
+                <source>node/target/generated-sources/sbe</source>
+                <source>cli/src/main/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- adds Jazzer, which searches for inputs that break a decoder -->
+    <!-- `mvn package -DskipTests` is the command that builds the archive for an installation -->
     <profile>
-      <id>long</id>
+      <id>archive</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
       <properties>
-        <test.compiler.level>4</test.compiler.level>
+        <archive.skip>false</archive.skip>
       </properties>
-      <dependencies>
-        <dependency>
-          <groupId>com.code-intelligence</groupId>
-          <artifactId>jazzer</artifactId>
-          <version>0.30.0</version>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
     </profile>
     <!-- makes the files of a release in target/dist -->
     <profile>
@@ -246,6 +246,7 @@
       <properties>
         <!-- absolute path of the SSH key that signs the checksums -->
         <dist.key>none</dist.key>
+        <archive.skip>false</archive.skip>
       </properties>
       <build>
         <plugins>

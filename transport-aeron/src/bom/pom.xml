@@ -45,6 +45,41 @@
         <artifactId>transport-aeron</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.venation</groupId>
+        <artifactId>dataplane-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.venation</groupId>
+        <artifactId>dataplane-store</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.venation</groupId>
+        <artifactId>dataplane-protocols</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.venation</groupId>
+        <artifactId>transport-aeron-streams</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.venation</groupId>
+        <artifactId>transport-aeron-replication</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.venation</groupId>
+        <artifactId>transport-aeron-node</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.venation</groupId>
+        <artifactId>transport-aeron-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <!-- the ledger of a network. An application that uses it adds this library. The parent's aeron.version must be the same. -->
       <dependency>
         <groupId>io.aeron</groupId>

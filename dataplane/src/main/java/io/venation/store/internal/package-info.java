@@ -1,2 +1,0 @@
-/** Contains the handling of directories and system errors that the modules share. It is not part of the API. */
-package io.venation.store.internal;

@@ -1,0 +1,85 @@
+package io.venation.store;
+
+import io.venation.internal.PrivateFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Shows the writer which readers are alive. Each reader holds a lock on one byte of the file {@value #NAME}. The
+ * operating system releases the lock when the reader's process ends, also if it runs in another container.
+ *
+ * <p>A process uses one channel for all stores and readers that it opens in a directory. POSIX releases all locks of a
+ * process on a file when the process closes any channel of that file. Any thread.
+ */
+final class ReaderLocks implements AutoCloseable {
+    static final String NAME = "venation.readers";
+
+    /** The open files by their keys. A path is no key, because the directory of an open store can be replaced. */
+    private static final Map<Object, ReaderLocks> OPEN = new HashMap<>();
+
+    private final Object key;
+    private final FileChannel channel;
+    /** Number of {@link #open} calls without a {@link #close}. */
+    private int users;
+
+    private ReaderLocks(final Object key, final FileChannel channel) {
+        this.key = key;
+        this.channel = channel;
+    }
+
+    /** Opens the file, and creates it if it does not exist. */
+    static ReaderLocks open(final Path directory) throws IOException {
+        final Path path = directory.resolve(NAME);
+        synchronized (OPEN) {
+            try {
+                Files.createFile(path, PrivateFiles.modeOfNew(path));
+            } catch (final FileAlreadyExistsException _) {
+                // use it
+            }
+            final Object key =
+                    Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+            ReaderLocks locks = OPEN.get(key);
+            if (locks == null) {
+                locks = new ReaderLocks(key, StoreFiles.open(path, StandardOpenOption.WRITE));
+                OPEN.put(key, locks);
+            }
+            locks.users++;
+            return locks;
+        }
+    }
+
+    /** Locks the byte of a reader. Returns null if a reader in this or another process has locked it. */
+    FileLock tryLock(final int reader) {
+        try {
+            return channel.tryLock(reader, 1, false);
+        } catch (final OverlappingFileLockException _) {
+            return null;
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        synchronized (OPEN) {
+            if (--users == 0) {
+                OPEN.remove(key);
+                try {
+                    channel.close();
+                } catch (final IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,66 @@
+<?xml version="1.0" encoding="UTF-8" standalone="yes"?>
+<!--
+  The files of a journal (io.venation.journal) have no message headers. After its header page, a segment contains sealed
+  frames (frame.xml) without gaps.
+-->
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
+                   xmlns:xi="http://www.w3.org/2001/XInclude"
+                   package="io.venation.codec.journal"
+                   id="7"
+                   version="1"
+                   semanticVersion="1"
+                   description="files of a journal"
+                   byteOrder="littleEndian">
+  <xi:include href="../../../../core/src/main/sbe/common-types.xml"/>
+  <types>
+    <type name="JournalMagic" primitiveType="uint8" length="8" description="the bytes VENJOURN"/>
+    <type name="StreamId" primitiveType="uint8" length="16" description="random, one per stream"/>
+    <type name="PeerName" primitiveType="uint8" length="64" description="UTF-8, followed by zeroes"/>
+    <type name="FailureText" primitiveType="uint8" length="256" description="UTF-8, followed by zeroes"/>
+  </types>
+
+  <sbe:message name="SegmentHeader" id="1" blockLength="96" description="start of the first page of each file; zeroes fill the page. Also in the files gap-* (JournalGap)">
+    <field name="magic" id="1" type="JournalMagic"/>
+    <field name="version" id="2" type="uint16" description="1"/>
+    <field name="suite" id="3" type="uint8" description="as in the receipts"/>
+    <field name="reserved" id="4" type="uint8" description="0"/>
+    <field name="segmentFrames" id="5" type="uint32" description="frames of a full segment"/>
+    <field name="streamId" id="6" type="StreamId"/>
+    <field name="firstSequence" id="7" type="uint64" description="sequence of the first frame, a multiple of segmentFrames"/>
+    <field name="chainHead" id="8" type="Digest" description="head of the receipt chain before the first frame"/>
+    <field name="reserved2" id="9" type="uint64" description="0"/>
+    <field name="reserved3" id="10" type="uint64" description="0"/>
+    <field name="reserved4" id="11" type="uint32" description="0"/>
+    <field name="checksum" id="12" type="uint32" description="CRC32C of the bytes before it"/>
+  </sbe:message>
+  <sbe:message name="JournalControl" id="2" blockLength="512" description="positions, second page of the control file. The writer sets the second copy of a position last">
+    <field name="firstSequence" id="1" type="uint64" description="first kept frame"/>
+    <field name="damagedSequence" id="2" type="uint64" description="1 + sequence of a damaged frame that a reader has found, 0 if there is none"/>
+    <field name="writtenBefore" id="3" type="uint64" description="next sequence"/>
+    <field name="writtenHead" id="4" type="Digest" description="head of the receipt chain before it"/>
+    <field name="written" id="5" type="uint64"/>
+    <field name="durableBefore" id="6" type="uint64" description="all frames before this sequence are on disk"/>
+    <field name="durableHead" id="7" type="Digest"/>
+    <field name="durable" id="8" type="uint64"/>
+    <field name="isCopy" id="9" type="uint64" description="all bits set if the frames come from another site, 0 if they originate here; most bits decide"/>
+    <field name="refusedDatagrams" id="10" type="uint64" description="dropped by the processes that connect to other sites"/>
+    <field name="damagedAgain" id="11" type="uint64" description="the same as damagedSequence; otherwise the disk has changed one of them"/>
+    <field name="requiredSites" id="12" type="uint64" description="a segment stays until it is durable at so many other sites; set by the last writer"/>
+    <field name="retentionMs" id="13" type="int64" description="time by which segments age, in ms since 1970; 0 before its first use"/>
+    <field name="retentionUptimeMs" id="14" type="int64" description="monotonic clock of the system when retentionMs was set"/>
+    <field name="checkpointMs" id="15" type="int64" description="retentionMs at the last checkpoint"/>
+    <field name="checkpointClockMs" id="16" type="int64" description="clock of the system at the last checkpoint, in ms since 1970"/>
+  </sbe:message>
+  <sbe:message name="PeerEntry" id="3" blockLength="512" description="state of the stream at another site, from the third page of the control file">
+    <field name="name" id="1" type="PeerName"/>
+    <field name="state" id="2" type="uint64" description="1 streaming, 0 unreachable"/>
+    <field name="durable" id="3" type="uint64" description="all frames before this sequence are on disk there"/>
+    <field name="heardMs" id="4" type="int64" description="time of its last message, in ms since 1970"/>
+    <field name="roundTripNs" id="5" type="int64" description="-1 if unknown"/>
+    <field name="lossPpm" id="6" type="int64" description="lost datagrams in a million, -1 if unknown"/>
+    <field name="bytesPerSecond" id="7" type="int64" description="rate of the last second"/>
+    <field name="lineBytesPerSecond" id="8" type="int64" description="capacity of the line, -1 if unknown"/>
+    <field name="failure" id="9" type="FailureText" description="last failure"/>
+    <field name="heardNs" id="10" type="int64" description="time of its last message by the monotonic clock of the system"/>
+  </sbe:message>
+</sbe:messageSchema>

@@ -1,1 +1,0 @@
-../../../../../../../dataplane/src/test/java/io/venation/ledger/LedgerContract.java

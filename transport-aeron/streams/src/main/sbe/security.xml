@@ -1,0 +1,25 @@
+<?xml version="1.0" encoding="UTF-8" standalone="yes"?>
+<!--
+  Messages of the TLS connection between two nodes (io.venation.security.SecureConnection). Each message follows its
+  length, a uint16 that counts the message header and the body.
+-->
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
+                   xmlns:xi="http://www.w3.org/2001/XInclude"
+                   package="io.venation.codec.security"
+                   id="20"
+                   version="1"
+                   semanticVersion="1"
+                   description="TLS connection between two nodes"
+                   byteOrder="littleEndian">
+  <xi:include href="../../../../../dataplane/core/src/main/sbe/common-types.xml"/>
+
+  <sbe:message name="KeyNumbers" id="1" description="the first message of each end: it has installed keys for receiving, so the other end may send">
+    <field name="clientId" id="1" type="uint64" description="random number of the client process, the same in all its connections to a listener"/>
+    <field name="sender" id="2" type="uint32" description="under which the other end's sending endpoints send"/>
+    <field name="receiver" id="3" type="uint32" description="under which the other end's receiving endpoints send"/>
+  </sbe:message>
+  <sbe:message name="Heartbeat" id="2" description="either end: if it has sent nothing for a second"/>
+  <sbe:message name="End" id="3" description="either end: the last message">
+    <data name="reason" id="1" type="varBytes" description="one line for the user, up to 1,024 bytes of UTF-8; empty if nothing failed"/>
+  </sbe:message>
+</sbe:messageSchema>
