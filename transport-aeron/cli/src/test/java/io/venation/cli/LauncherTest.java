@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 @DisabledOnOs(OS.WINDOWS)
 class LauncherTest {
     private static final Path LAUNCHER = Path.of(System.getProperty("venation.root"), "venation");
-    private static final String TOOLS = "find readlink touch mkdir cat sleep rm nice mv rmdir sync";
+    private static final String TOOLS = "find readlink touch mkdir cat sleep rm nice mv rmdir sync sed";
+    private static final String BUILDING = "venation: building, which can take a few minutes\n";
 
     @TempDir
     private Path temporary;
@@ -56,7 +57,7 @@ class LauncherTest {
         Files.createDirectories(root.resolve(".config"));
         Files.writeString(root.resolve(".config/jvm.options"), "-ea\n");
         Files.writeString(root.resolve("pom.xml"), "<project/>\n");
-        for (final String module : List.of("bench", "hashing")) {
+        for (final String module : List.of("bench", "hashing", "dataplane/core")) {
             Files.createDirectories(root.resolve(module + "/src/main"));
             Files.createDirectories(root.resolve(module + "/src/test"));
             Files.writeString(root.resolve(module + "/pom.xml"), "<project/>\n");
@@ -131,7 +132,7 @@ class LauncherTest {
                         "input",
                         ""),
                 outcome.out());
-        assertEquals("venation: building\nMaven speaks\n", outcome.err());
+        assertEquals(BUILDING, outcome.err());
     }
 
     /** The JVM would stay in the folder of its counters, and a copy to a relative path would be lost. */
@@ -182,8 +183,13 @@ class LauncherTest {
         run(jdk, launcher);
         assertEquals(1, builds());
         int expected = 1;
-        for (final String file :
-                List.of("pom.xml", "bench/pom.xml", ".config/jvm.options", "hashing/src/main/Source.java")) {
+        for (final String file : List.of(
+                "pom.xml",
+                "bench/pom.xml",
+                ".config/jvm.options",
+                "hashing/src/main/Source.java",
+                "dataplane/core/pom.xml",
+                "dataplane/core/src/main/Source.java")) {
             setNewer(root.resolve(file));
             run(jdk, launcher);
             assertEquals(++expected, builds(), file);
@@ -219,6 +225,19 @@ class LauncherTest {
     }
 
     @Test
+    void shouldReportOnlyMissingKernelsOfThisMachine() throws Exception {
+        makeMaven("""
+                echo WARNING: about Maven >&2
+                printf '\\033[0mnative kernels: not built (no make on PATH).\\n'
+                echo 'native kernels: not built for aarch64'
+                """);
+        final Outcome outcome = run(
+                makeJdk(temporary.resolve("jdk"), "25"),
+                root.resolve("venation").toString());
+        assertEquals(BUILDING + "venation: native kernels: not built (no make on PATH).\n", outcome.err());
+    }
+
+    @Test
     void shouldSayThatTheBuildFailed() throws Exception {
         final Path jdk = makeJdk(temporary.resolve("jdk"), "25.0.1");
         final Outcome without = run(jdk, root.resolve("venation").toString());
@@ -228,7 +247,7 @@ class LauncherTest {
         final Outcome failed = run(jdk, root.resolve("venation").toString());
         assertEquals(1, failed.exitCode());
         assertEquals("", failed.out());
-        assertEquals("venation: building\nMaven speaks\nvenation: the build failed: see above\n", failed.err());
+        assertEquals(BUILDING + "Maven speaks\nvenation: the build failed: see above\n", failed.err());
     }
 
     @Test
