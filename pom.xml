@@ -34,6 +34,7 @@
     <module>transport-aeron</module>
     <module>bench</module>
     <module>transport-aeron/src/it/embedding</module>
+    <module>transport-aeron/src/it/streams</module>
   </modules>
 
   <properties>
@@ -76,6 +77,8 @@
     <!-- Level 1 would shrink the code cache to 48 MiB. ClassArchive explains the counters. -->
     <test.transport.options>-XX:TieredStopAtLevel=${test.compiler.level} -XX:ReservedCodeCacheSize=240m
       -Daeron.counters.buffer.length=1m</test.transport.options>
+    <!-- target of make; check adds the sanitizers, the constant-time test and the emulated aarch64 -->
+    <kernel.tests>run_tests</kernel.tests>
     <!-- tags of the tests that the profile slow adds -->
     <excludedGroups>slow,large</excludedGroups>
     <junit.version>6.1.3</junit.version>
@@ -355,6 +358,7 @@
                 <classpathScope>compile</classpathScope>
                 <sourceRoot>${project.build.directory}/generated-sources/sbe</sourceRoot>
                 <arguments>
+                  <argument>-XX:TieredStopAtLevel=1</argument>
                   <argument>--sun-misc-unsafe-memory-access=allow</argument>
                   <argument>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</argument>
                   <argument>-Dsbe.output.dir=${project.build.directory}/generated-sources/sbe</argument>
@@ -556,6 +560,7 @@
       <id>slow</id>
       <properties>
         <excludedGroups/>
+        <kernel.tests>check</kernel.tests>
         <test.compiler.level>4</test.compiler.level>
       </properties>
     </profile>
@@ -598,6 +603,7 @@
       </build>
       <properties>
         <excludedGroups>large</excludedGroups>
+        <kernel.tests>check</kernel.tests>
         <test.compiler.level>4</test.compiler.level>
         <!-- The simulations run for hours, so they use the default inlining. -->
         <test.dataplane.options/>
@@ -622,6 +628,29 @@
         <sim.seeds>50000</sim.seeds>
         <stress.options>-m quick -sc false</stress.options>
       </properties>
+    </profile>
+    <!-- On an older JDK, Maven starts a javac for each compilation. It ends before optimized code is worth its compilation. -->
+    <profile>
+      <id>older-jdk</id>
+      <activation>
+        <jdk>(,25)</jdk>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-J-XX:TieredStopAtLevel=1</arg>
+                  <arg>-J-XX:+UseParallelGC</arg>
+                </compilerArgs>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <!-- palantir-java-format parses Java 25 only on a JDK 25, so the formatter runs where Maven itself does -->
     <profile>

@@ -52,42 +52,56 @@
             <venation.native.mode>${native}</venation.native.mode>
           </systemPropertyVariables>
         </configuration>
-        <executions>
-          <!-- The default execution tests the preferred vector width of the CPU. These two test narrower vectors. -->
-          <execution>
-            <id>vectors-of-256-bits</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>**/VectorFrameKernelsTest.java</include>
-                <include>**/VectorBlake3Test.java</include>
-              </includes>
-              <argLine>@${venation.root}/.config/jvm.options -Xcheck:jni -ea -XX:MaxVectorSize=32</argLine>
-              <systemPropertyVariables>
-                <venation.vector.bits.max>256</venation.vector.bits.max>
-              </systemPropertyVariables>
-            </configuration>
-          </execution>
-          <execution>
-            <id>vectors-of-128-bits</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>**/VectorFrameKernelsTest.java</include>
-                <include>**/VectorBlake3Test.java</include>
-              </includes>
-              <argLine>@${venation.root}/.config/jvm.options -Xcheck:jni -ea -XX:MaxVectorSize=16</argLine>
-              <systemPropertyVariables>
-                <venation.vector.bits.max>128</venation.vector.bits.max>
-              </systemPropertyVariables>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>slow</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <!-- The default execution tests the preferred vector width of the CPU. These two test narrower vectors. -->
+              <execution>
+                <id>vectors-of-256-bits</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>**/VectorFrameKernelsTest.java</include>
+                    <include>**/VectorBlake3Test.java</include>
+                  </includes>
+                  <argLine>@${venation.root}/.config/jvm.options -Xcheck:jni -ea -XX:MaxVectorSize=32</argLine>
+                  <systemPropertyVariables>
+                    <venation.vector.bits.max>256</venation.vector.bits.max>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+              <execution>
+                <id>vectors-of-128-bits</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>**/VectorFrameKernelsTest.java</include>
+                    <include>**/VectorBlake3Test.java</include>
+                  </includes>
+                  <argLine>@${venation.root}/.config/jvm.options -Xcheck:jni -ea -XX:MaxVectorSize=16</argLine>
+                  <systemPropertyVariables>
+                    <venation.vector.bits.max>128</venation.vector.bits.max>
+                  </systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

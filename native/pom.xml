@@ -58,7 +58,7 @@
                 <argument>src/build/java/BuildKernels.java</argument>
                 <argument>${native}</argument>
                 <argument>${project.build.directory}</argument>
-                <argument>check</argument>
+                <argument>${kernel.tests}</argument>
               </arguments>
             </configuration>
           </execution>

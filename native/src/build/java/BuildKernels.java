@@ -10,7 +10,8 @@ import java.util.Map;
  * Builds or tests the C kernels. Runs make with the first C compiler on the path and the {@code jni.h} of the JDK that
  * runs this file. If a cross compiler for aarch64 is on the path, runs make for aarch64 at the same time.
  *
- * <p>Arguments: {@code auto|required|off}, the target directory of the module, and {@code library|check}.
+ * <p>Arguments: {@code auto|required|off}, the target directory of the module, and {@code library|run_tests|check}.
+ * {@code run_tests} runs the plain tests, and only for this machine.
  */
 final class BuildKernels {
     private static final String CROSS_COMPILER = "aarch64-linux-gnu-gcc";
@@ -47,7 +48,7 @@ final class BuildKernels {
         }
         final BuildKernels build = new BuildKernels(out, resources);
         build.make(compiler(), target);
-        if (!System.getProperty("os.arch").equals("aarch64")) {
+        if (!System.getProperty("os.arch").equals("aarch64") && !target.equals("run_tests")) {
             build.makeForAarch64(target);
         }
         build.awaitMakes();

@@ -57,7 +57,11 @@
                     <exclude>*</exclude>
                   </excludes>
                   <includes>
-                    <include>io.venation</include>
+                    <include>io.venation:native</include>
+                    <include>io.venation:hashing</include>
+                    <include>io.venation:dataplane</include>
+                    <include>io.venation:tuning</include>
+                    <include>io.venation:transport-aeron</include>
                     <include>org.agrona:agrona</include>
                     <include>io.aeron:aeron-annotations</include>
                     <include>io.aeron:aeron-client</include>

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the archive that {@code mvn package} makes: its size, its contents, and commands in a read-only directory. */
+/** Tests the archive that {@code mvn package -Pdist} makes: its size, its contents, and commands in a read-only directory. */
 final class ArchiveTest {
     private static final long LENGTH_MAX = 25_000_000;
     private static final Path TARGET = Path.of(System.getProperty("venation.root"), "transport-aeron", "target");
@@ -27,7 +27,7 @@ final class ArchiveTest {
     @BeforeEach
     void unpack() throws Exception {
         final List<Path> archives = list(TARGET, ".tar.gz");
-        assumeTrue(!archives.isEmpty(), "skipped: only mvn package makes the archive");
+        assumeTrue(!archives.isEmpty(), "skipped: only -Pdist makes the archive");
         assertEquals(1, archives.size(), archives::toString);
         assertTrue(Files.size(archives.getFirst()) <= LENGTH_MAX, archives::toString);
         run("tar", "xzf", archives.getFirst().toString());

@@ -12,6 +12,8 @@ import io.venation.store.StoreListener;
 import io.venation.store.StoreOptions;
 import java.io.File;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Files;
@@ -21,8 +23,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,6 +92,10 @@ class EmbeddingTest {
                 .toList();
         assumeTrue(
                 entries.stream().allMatch(entry -> entry.endsWith(".jar")), "skipped: only mvn verify makes the jars");
+        assertWorksWithModules(entries);
+    }
+
+    private void assertWorksWithModules(final List<String> entries) throws Exception {
         final Path classes = Path.of(Application.class
                 .getProtectionDomain()
                 .getCodeSource()
@@ -99,6 +108,57 @@ class EmbeddingTest {
                 "ALL-MODULE-PATH",
                 "-cp",
                 classes.toString()));
+    }
+
+    /** Maven puts only the required modules on the module path. So these two jars must contain the classes themselves. */
+    @Test
+    void shouldCompileAModuleThatRequiresTheReleasedNames() throws Exception {
+        final Path descriptor = Files.writeString(
+                folder.resolve("module-info.java"),
+                "module application { requires io.venation.dataplane; requires io.venation.transport; }");
+        final Path source = Files.writeString(folder.resolve("Uses.java"), """
+                package application;
+
+                record Uses(
+                        io.venation.frame.LatticeFrame core,
+                        io.venation.store.MappedFrameStore store,
+                        io.venation.ledger.OrderedMap protocols,
+                        io.venation.aeron.LatticePlane streams,
+                        io.venation.link.LinkSource replication,
+                        io.venation.host.VenationNode node,
+                        io.venation.cli.VenationCommand cli) {}
+                """);
+        final StringWriter output = new StringWriter();
+        final PrintWriter out = new PrintWriter(output);
+        final String modules = jar("dataplane") + File.pathSeparator + jar("transport-aeron");
+        final int exitCode = ToolProvider.findFirst("javac")
+                .orElseThrow()
+                .run(out, out, "-p", modules, "-d", folder.toString(), descriptor.toString(), source.toString());
+        assertEquals(0, exitCode, output::toString);
+    }
+
+    /** The JVM also refuses to start if two of the modules have the same package. */
+    @Test
+    void shouldWorkWithTheNestedModules() throws Exception {
+        final List<String> modules = new ArrayList<>(Arrays.stream(CLASS_PATH.split(File.pathSeparator))
+                .filter(NEEDED.asMatchPredicate())
+                .toList());
+        assertTrue(modules.removeAll(List.of(jar("dataplane"), jar("transport-aeron"))), modules::toString);
+        Stream.of("core", "store", "protocols").forEach(name -> modules.add(jar("dataplane/" + name)));
+        Stream.of("streams", "replication", "node", "cli").forEach(name -> modules.add(jar("transport-aeron/" + name)));
+        assertWorksWithModules(modules);
+    }
+
+    private static String jar(final String module) {
+        final Matcher packaged =
+                Pattern.compile("/target/transport-aeron(-[^/]*\\.jar)").matcher(CLASS_PATH);
+        assumeTrue(packaged.find(), "skipped: only mvn verify makes the jars");
+        return Path.of(
+                        System.getProperty("venation.root"),
+                        module,
+                        "target",
+                        module.replace('/', '-') + packaged.group(1))
+                .toString();
     }
 
     private void assertWorksWithTheFlagsThatItNames(final List<String> path) throws Exception {

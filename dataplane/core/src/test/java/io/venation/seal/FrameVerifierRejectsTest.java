@@ -28,6 +28,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,6 +110,7 @@ class FrameVerifierRejectsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRejectAnyFlipInTheFrame() {
         seal(COUNT, true, LatticeFrame.LENGTH);
         final long seed = 96;

@@ -13,6 +13,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ final class LostLedgerTest extends ScenarioContract {
      */
     @ParameterizedTest
     @ValueSource(longs = {793, -718_255_265_233_196_082L, 8_622_517_764_208_109_163L, 2_762})
+    @Tag("slow")
     void shouldLoseNoFramesOfUploadsThatSpanTheRecovery(final long seed) {
         assertNull(failure(seed));
     }

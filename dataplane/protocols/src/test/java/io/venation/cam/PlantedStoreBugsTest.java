@@ -10,10 +10,12 @@ import io.venation.store.FrameStore;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Shows that the simulator finds mistakes. Each bug has the seed that found it. */
+@Tag("slow")
 final class PlantedStoreBugsTest {
     private static final Digest NETWORK = new Digest(1, 2, 3, 4);
 

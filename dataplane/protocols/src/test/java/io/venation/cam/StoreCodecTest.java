@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class StoreCodecTest {
@@ -91,6 +92,7 @@ final class StoreCodecTest {
 
     /** A damaged message is refused, or is another valid one. */
     @Test
+    @Tag("slow")
     void shouldRefuseDamagedMessagesWithLittleMemory() {
         decodeDamagedMessages(Long.MAX_VALUE); // the JVM allocates memory when it runs a line for the first time
         decodeDamagedMessages(ALLOCATION_LIMIT);

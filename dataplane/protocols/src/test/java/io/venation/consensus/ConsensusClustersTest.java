@@ -41,6 +41,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Moves a ledger from members that trust each other to members that do not, and back. */
@@ -512,6 +513,7 @@ final class ConsensusClustersTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldApplyAllCommandsAfterFaults() {
         for (long seed = 0; seed < SEED_COUNT; seed++) {
             applyAfterFaults(seed);

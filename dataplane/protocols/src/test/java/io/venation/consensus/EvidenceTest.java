@@ -27,6 +27,7 @@ import java.util.Base64;
 import java.util.EnumSet;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks evidence and messages with real signatures. */
@@ -188,6 +189,7 @@ final class EvidenceTest {
 
     /** One branch ends in round 2. The other one begins after the first turn, and is longer than the memory of a running member. */
     @Test
+    @Tag("slow")
     void shouldProveAnOldForkWithTheRecordsOfTwoMembers() {
         final List<Digest> members = List.of(liar, world.newId(), world.newId(), world.newId());
         final List<Digest> first = members.subList(0, 3);

@@ -14,10 +14,12 @@ import io.venation.sim.PlantedBug;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Shows what breaks without each rule of {@code CONSENSUS.md}. Each bug has the seed that found it. */
+@Tag("slow")
 final class PlantedConsensusBugsTest {
     /** The rules of a member. */
     private static class Member extends ReceiptConsensus {

@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One of four members is two nodes with one key. No schedule of leaders and cuts lets the others disagree. */
+@Tag("slow")
 final class TwinsTest {
     private static final int SCHEDULE_COUNT = Integer.getInteger("venation.sim.schedules", 300);
     private static final long FIRST_SEED = Long.getLong("venation.sim.first", 0);

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class EpochHistoryTest {
@@ -86,6 +87,7 @@ final class EpochHistoryTest {
 
     /** The ledger begins an epoch with the same members whenever its log is long. */
     @Test
+    @Tag("slow")
     void shouldContainOnlyTheChangesAndTheLatestEpochs() {
         begin(400, founder);
         begin(300, second);

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class MapProofTest {
@@ -77,6 +78,7 @@ final class MapProofTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseAnyOtherByte() {
         final byte[] key = key(0);
         final byte[] bytes = MapProof.of(state(1), key, this::frame).toBytes();

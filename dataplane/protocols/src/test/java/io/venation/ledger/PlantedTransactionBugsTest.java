@@ -14,10 +14,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Shows that the simulator finds mistakes in transactions. Each bug has the seed that found it. */
+@Tag("slow")
 final class PlantedTransactionBugsTest {
     /** Creates the map of a member with a bug. */
     @FunctionalInterface

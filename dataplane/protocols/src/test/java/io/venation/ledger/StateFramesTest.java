@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -175,6 +176,7 @@ final class StateFramesTest {
      * states come.
      */
     @Test
+    @Tag("slow")
     void shouldLimitTheStore() {
         final int entryCount = 100_000;
         final byte[][] commands = new byte[BATCH_COUNT][];

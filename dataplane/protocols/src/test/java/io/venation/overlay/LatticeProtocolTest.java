@@ -18,6 +18,7 @@ import io.venation.sim.World;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -120,6 +121,7 @@ final class LatticeProtocolTest {
 
     @ParameterizedTest
     @CsvSource({"480", "4800"})
+    @Tag("slow")
     void shouldReachAllLiveNodesOnABadNetwork(final int count) {
         final World world = world(count, 0.2);
         final int deadCount = count * 3 / 10;

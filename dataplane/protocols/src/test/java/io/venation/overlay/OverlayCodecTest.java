@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class OverlayCodecTest {
@@ -56,6 +57,7 @@ final class OverlayCodecTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseDamagedMessagesWithLittleMemory() {
         decodeDamagedMessages(Long.MAX_VALUE); // the JVM allocates memory when it runs a line for the first time
         decodeDamagedMessages(ALLOCATION_LIMIT);

@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each scenario keeps its guarantees under all faults. A seed always leads to the same run. */
@@ -22,7 +23,7 @@ public abstract class ScenarioContract {
      * Creates the tests of a scenario.
      *
      * @param scenario       creates it for each run.
-     * @param seedCount      runs of each test, unless {@code venation.sim.seeds} is set.
+     * @param seedCount      number of fixed seeds, and of new ones, unless {@code venation.sim.seeds} is set.
      * @param repeatInterval the seeds that are multiples of it run twice; 1 for all.
      */
     protected ScenarioContract(final Supplier<Scenario> scenario, final int seedCount, final int repeatInterval) {
@@ -50,11 +51,22 @@ public abstract class ScenarioContract {
 
     @Test
     void shouldKeepItsGuaranteesAfterAnyFaults() {
-        run(LongStream.range(0, seedCount));
+        run(LongStream.range(0, quickSeedCount()));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepItsGuaranteesWithFurtherSeeds() {
+        run(LongStream.range(quickSeedCount(), seedCount));
+    }
+
+    private int quickSeedCount() {
+        return Math.ceilDiv(seedCount, 20);
     }
 
     /** The message of a failure contains the seed. */
     @Test
+    @Tag("slow")
     void shouldKeepItsGuaranteesWithNewSeeds() {
         run(new SplittableRandom().longs(seedCount));
     }

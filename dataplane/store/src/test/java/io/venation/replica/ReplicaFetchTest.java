@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -248,6 +249,7 @@ class ReplicaFetchTest {
 
     /** The next source gets the rest of a window that was announced to the one that has failed. */
     @Test
+    @Tag("slow")
     void shouldAskTheNextSourceIfOneFailsWithAnnouncedFrames() throws IOException {
         final byte[] bytes = SnapshotFixture.bytes(3, 4 * FrameSource.FETCH_LIMIT * LatticeFrame.LENGTH);
         final Digest root = SnapshotFixture.write(fixture.source, bytes);

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.agrona.concurrent.SystemNanoClock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -270,6 +271,7 @@ class FollowedStoreTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldComeToTheSameThoughItsProcessIsKilled() throws Exception {
         final SplittableRandom random = new SplittableRandom(SEED);
         final Path steps = Files.createFile(folder.resolve("steps"));

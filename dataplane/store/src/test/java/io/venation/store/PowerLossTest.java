@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ class PowerLossTest {
     private final FrameKernels kernels = Kernels.select();
 
     @Test
+    @Tag("slow")
     void shouldKeepWhatWasAcknowledged() throws IOException {
         final SplittableRandom random = new SplittableRandom(SEED);
         try (StoreWorkload workload = new StoreWorkload(SEED, kernels)) {

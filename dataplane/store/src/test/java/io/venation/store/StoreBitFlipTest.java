@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,6 +155,7 @@ class StoreBitFlipTest {
 
     @ParameterizedTest
     @MethodSource("regions")
+    @Tag("slow")
     void shouldLoseNothingButTheFrameThatTheBitIsIn(final Region region, final boolean isKilled) throws IOException {
         final SplittableRandom random = new SplittableRandom(SEED + region.ordinal());
         for (int flip = 0; flip < FLIP_COUNT; flip++) {
@@ -176,6 +178,7 @@ class StoreBitFlipTest {
      */
     @ParameterizedTest
     @MethodSource("regions")
+    @Tag("slow")
     void shouldReportABitThatHasAChecksum(final Region region, final boolean isKilled) throws IOException {
         final SplittableRandom random = new SplittableRandom(SEED + region.ordinal());
         for (int flip = 0; flip < Math.ceilDiv(FLIP_COUNT, 2); flip++) {

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * reader must get only correct frames, and must stop when it is told to. {@code -Dvenation.store.kills=500} kills 50
  * writers.
  */
+@Tag("slow")
 class StoreReaderFaultsTest {
     private static final long SEED = Long.getLong("venation.store.seed", 96);
     private static final int KILL_COUNT = Math.max(2, Integer.getInteger("venation.store.kills", 4) / 10);
