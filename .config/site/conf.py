@@ -1,8 +1,10 @@
 """Settings of Sphinx for .ci/site. The pages are the Markdown files of the repository, as they are."""
 
 import pathlib
+import re
 
 from pygments.lexers.special import TextLexer
+from sphinx.application import Sphinx
 
 project = "Venation"
 html_title = project
@@ -12,53 +14,26 @@ html_copy_source = False
 extensions = ["myst_parser", "sphinx.ext.githubpages"]
 myst_heading_anchors = 4
 highlight_language = "none"
-include_patterns = ["*.md", "*/*.md", "*/tutorials/*.md"]
+include_patterns = ["*.md", "docs/**.md", ".github/*.md"]
 exclude_patterns = ["target"]
-root_doc = "transport-aeron/tutorials/README"
-
-# The navigation. The build fails if a page is missing here.
-SECTIONS = {
-    "I want to …": [f"transport-aeron/tutorials/{name}" for name in ["files", "streams", "link", "network", "benchmarks"]],
-    "Use": [
-        "README",
-        "transport-aeron/README",
-        "transport-aeron/LINK",
-        "dataplane/SNAPSHOT",
-        "dataplane/NETWORK",
-        "dataplane/LEDGER",
-    ],
-    "Operate": [
-        ".github/RELEASE",
-        ".github/SECURITY",
-        "tuning/MONITORING",
-        "tuning/README",
-        "bench/README",
-        ".github/STABILITY",
-        ".github/UPGRADE",
-        "CHANGELOG",
-    ],
-    "Understand": [
-        "dataplane/ARCHITECTURE",
-        "dataplane/STORE",
-        "dataplane/TREE",
-        "dataplane/PROTOCOLS",
-        "dataplane/CONSENSUS",
-        "dataplane/FORMATS",
-        "transport-aeron/WIRE",
-        "dataplane/RULES",
-        "hashing/README",
-        "native/README",
-        ".github/CONTRIBUTING",
-        ".github/LONG-TESTS",
-    ],
-}
+root_doc = "README"
 
 
-def add_navigation(app, page, source):
+def toctree(option: str, entries: list[str]) -> str:
+    return "\n".join(["\n```{toctree}", ":hidden:", option, "", *entries, "```\n"])
+
+
+def add_navigation(app: Sphinx, page: str, source: list[str]) -> None:
+    """Takes the navigation from the index of the manual. So the build fails if a page is missing there."""
     if page == root_doc:
-        for caption, pages in SECTIONS.items():
-            entries = "\n".join("/" + name for name in pages)
-            source[0] += f"\n```{{toctree}}\n:hidden:\n:caption: {caption}\n\n{entries}\n```\n"
+        source[0] += toctree("", ["docs/README"])
+        for section in pathlib.Path(app.srcdir, "docs/README.md").read_text().split("\n## ")[1:]:
+            pages = [f"docs/{name}" for name in re.findall(r"]\((.*?)\.md\)", section)]
+            source[0] += toctree(":caption: " + section.splitlines()[0], pages)
+    elif re.fullmatch("docs/.*/README", page):
+        source[0] += toctree(":glob:", ["*"])
+    elif page.startswith(".github/"):
+        source[0] = "---\norphan: true\n---\n" + source[0]
 
 
 def add_index(app, error):
