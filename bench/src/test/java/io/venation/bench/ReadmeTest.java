@@ -15,26 +15,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the README: its commands run, its example is identical to the compiled one, and its links lead to existing
+ * Tests the README and the tour: their commands run, the example is identical to the compiled one, and all links lead to existing
  * files.
  */
 final class ReadmeTest {
     private static final Path ROOT = Path.of(System.getProperty("venation.root"));
+    private static final String TOUR = "docs/start/tour.md";
 
     @TempDir
     private Path directory;
 
     @Test
     void shouldRunEveryCommandOfTheReadme() throws IOException, InterruptedException {
-        final List<String> commands = readme().lines()
+        final List<String> commands = (page("README.md") + page(TOUR))
+                .lines()
                 .filter(line -> line.startsWith("    ./venation ") || line.startsWith("    kill "))
                 .filter(line -> !line.startsWith(
                         "    ./venation bench ")) // they take minutes; BenchCommandTest runs short versions
                 .map(String::strip)
+                .distinct()
                 .toList();
         assertTrue(commands.size() >= 6, () -> "README commands: " + commands);
         final Path work = Files.createDirectory(directory.resolve("work"));
         Files.copy(ROOT.resolve("README.md"), work.resolve("README.md"));
+        Files.copy(
+                ROOT.resolve(TOUR), Files.createDirectory(work.resolve("docs")).resolve("tour.md"));
         TestLauncher.write(work.resolve("venation"));
         final List<String> script = new ArrayList<>(List.of("set -eu"));
         for (final String command : commands) {
@@ -59,11 +64,11 @@ final class ReadmeTest {
 
     @Test
     void shouldShowTheExampleThatCompiles() throws IOException {
-        final String source =
-                Files.readString(ROOT.resolve("transport-aeron/src/test/java/io/venation/aeron/EmbeddingExample.java"));
+        final String source = Files.readString(
+                ROOT.resolve("transport-aeron/streams/src/test/java/io/venation/aeron/EmbeddingExample.java"));
         final String compiled = source.substring(source.indexOf("// begin\n") + 9, source.indexOf("        // end"));
         final Matcher shown =
-                Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(readme());
+                Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(page(TOUR));
         assertTrue(shown.find());
         assertEquals(
                 compiled.stripTrailing().stripIndent().strip(), shown.group(1).strip());
@@ -71,9 +76,9 @@ final class ReadmeTest {
 
     @Test
     void shouldLinkToFilesThatExist() throws IOException {
-        try (Stream<Path> pages = Files.find(
-                ROOT, 2, (path, attributes) -> path.toString().endsWith(".md") && attributes.isRegularFile())) {
-            for (final Path page : pages.toList()) {
+        try (Stream<Path> pages = Stream.concat(Files.walk(ROOT, 2), Files.walk(ROOT.resolve("docs")))) {
+            for (final Path page :
+                    pages.filter(path -> path.toString().endsWith(".md")).toList()) {
                 final Matcher link = Pattern.compile("]\\(([^)#:]+)\\)").matcher(Files.readString(page));
                 while (link.find()) {
                     final Path target = page.resolveSibling(link.group(1));
@@ -85,7 +90,7 @@ final class ReadmeTest {
 
     @Test
     void shouldNameEveryCommandInTheTable() throws IOException, InterruptedException {
-        final String readme = readme();
+        final String table = page("docs/reference/commands.md");
         final Process help = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "@" + ROOT.resolve(".config/jvm.options"),
@@ -102,12 +107,12 @@ final class ReadmeTest {
         int count = 0;
         while (command.find()) {
             count++;
-            assertTrue(readme.contains("./venation " + command.group(1)), () -> "README lacks " + command.group(1));
+            assertTrue(table.contains("./venation " + command.group(1)), () -> "the table lacks " + command.group(1));
         }
         assertTrue(count >= 8, commands);
     }
 
-    private static String readme() throws IOException {
-        return Files.readString(ROOT.resolve("README.md"));
+    private static String page(final String path) throws IOException {
+        return Files.readString(ROOT.resolve(path));
     }
 }

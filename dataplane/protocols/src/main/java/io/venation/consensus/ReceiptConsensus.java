@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 
 /**
  * Orders frames of commands at a member of a ledger whose members do not trust each other. Up to f of 3f + 1 members may do
- * anything. This is two-chain HotStuff with the rules of DiemBFT v4; {@code CONSENSUS.md} describes it.
+ * anything. This is two-chain HotStuff with the rules of DiemBFT v4; {@code docs/internals/consensus.md} describes it.
  *
  * <pre>
  *   submit ─ Commands ─► all members

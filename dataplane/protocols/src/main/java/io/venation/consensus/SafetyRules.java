@@ -2,7 +2,7 @@ package io.venation.consensus;
 
 /**
  * Decides whether this member may vote for a block, or give up rounds. With an error here or in {@link Committee}, two members could
- * decide different blocks. {@code CONSENSUS.md} has the reason for each rule.
+ * decide different blocks. {@code docs/internals/consensus.md} has the reason for each rule.
  *
  * <pre>
  *   vote       round > lastRound, and the block {@link #isAllowed follows the highest certificate}

@@ -6,6 +6,6 @@
  *                        └─► ByzantineDetector ─► Evidence against members that lie
  * </pre>
  *
- * <p>{@code CONSENSUS.md} describes the rules, and the reason for each of them.
+ * <p>{@code docs/internals/consensus.md} describes the rules, and the reason for each of them.
  */
 package io.venation.consensus;

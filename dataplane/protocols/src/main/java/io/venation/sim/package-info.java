@@ -8,6 +8,6 @@
  * </pre>
  *
  * <p>After the faults, the network heals and all nodes run again. Every request must then complete. See {@code
- * PROTOCOLS.md} for a complete example.
+ * docs/internals/simulator.md} for a complete example.
  */
 package io.venation.sim;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Shows what breaks without each rule of {@code CONSENSUS.md}. Each bug has the seed that found it. */
+/** Shows what breaks without each rule of {@code docs/internals/consensus.md}. Each bug has the seed that found it. */
 @Tag("slow")
 final class PlantedConsensusBugsTest {
     /** The rules of a member. */

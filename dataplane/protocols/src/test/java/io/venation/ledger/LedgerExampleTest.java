@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class LedgerExampleTest {
-    private static final Path MODULE = Path.of(System.getProperty("venation.root"), "dataplane");
+    private static final Path ROOT = Path.of(System.getProperty("venation.root"));
 
     @Test
     void shouldCountEachVoteOnce() {
@@ -57,14 +57,17 @@ final class LedgerExampleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"VoteCounter, machine", "LedgerExampleTest, world"})
-    void shouldShowTheExampleThatCompiles(final String name, final String part) throws Exception {
-        final String source = Files.readString(MODULE.resolve("src/test/java/io/venation/ledger/" + name + ".java"));
+    @CsvSource({
+        "VoteCounter, machine, docs/guides/state-machines.md",
+        "LedgerExampleTest, world, docs/internals/simulator.md"
+    })
+    void shouldShowTheExampleThatCompiles(final String name, final String part, final String page) throws Exception {
+        final String source = Files.readString(Path.of("src/test/java/io/venation/ledger/" + name + ".java"));
         final String compiled = source.substring(
                         source.indexOf("// begin " + part) + ("// begin " + part).length(),
                         source.lastIndexOf("// end " + part))
                 .stripIndent()
                 .strip();
-        assertTrue(Files.readString(MODULE.resolve("LEDGER.md")).contains("```java\n" + compiled + "\n```"), compiled);
+        assertTrue(Files.readString(ROOT.resolve(page)).contains("```java\n" + compiled + "\n```"), compiled);
     }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class SimulationTest {
-    private static final Path MODULE = Path.of(System.getProperty("venation.root"), "dataplane");
+    private static final Path ROOT = Path.of(System.getProperty("venation.root"));
     private static final Set<Fault> HONEST = EnumSet.complementOf(EnumSet.of(Fault.LIARS));
 
     @Test
@@ -74,9 +74,10 @@ final class SimulationTest {
     @ParameterizedTest
     @CsvSource({"HighestNumber, protocol", "HighestNumberScenario, scenario"})
     void shouldShowTheExampleThatCompiles(final String name, final String part) throws Exception {
-        final String source = Files.readString(MODULE.resolve("src/test/java/io/venation/sim/" + name + ".java"));
+        final String source = Files.readString(Path.of("src/test/java/io/venation/sim/" + name + ".java"));
         final String compiled = source.substring(
                 source.indexOf("// begin " + part) + ("// begin " + part).length(), source.indexOf("// end " + part));
-        assertTrue(Files.readString(MODULE.resolve("PROTOCOLS.md")).contains("```java\n" + compiled.strip() + "\n```"));
+        assertTrue(Files.readString(ROOT.resolve("docs/internals/simulator.md"))
+                .contains("```java\n" + compiled.strip() + "\n```"));
     }
 }

@@ -47,7 +47,7 @@ import java.util.Set;
  * verified node, which is a hundredth of the node's size in the store. It visits no node twice, even if a hostile root
  * describes billions of paths.
  *
- * <p>An exception of a source or of the target ends the fetch. Frames that were stored by then stay. One thread, that
+ * <p>An exception of the last source or of the target ends the fetch. Frames that were stored by then stay. One thread, that
  * of the target and the sources.
  */
 public final class ReplicaFetch {

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 
 /**
  * Stores frames in files: segments with slots for frames, a journal of all changes, and a mapped index.
- * {@code dataplane/STORE.md} describes the format and what survives a crash.
+ * {@code docs/internals/store.md} describes the format and what survives a crash.
  *
  * <pre>
  *   put ─► hash ─► in the index? ──yes──► already stored

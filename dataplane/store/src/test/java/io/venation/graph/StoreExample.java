@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
-/** Contains the example of dataplane/STORE.md: stores bytes and reads them back. */
+/** Contains the example of docs/guides/store.md: stores bytes and reads them back. */
 final class StoreExample {
     private StoreExample() {}
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class StoreExampleTest {
-    private static final Path MODULE = Path.of(System.getProperty("venation.root"), "dataplane");
+    private static final Path ROOT = Path.of(System.getProperty("venation.root"));
 
     @TempDir
     private Path directory;
@@ -48,9 +48,9 @@ final class StoreExampleTest {
 
     @Test
     void shouldShowTheExampleThatCompiles() throws Exception {
-        final String source = Files.readString(MODULE.resolve("src/test/java/io/venation/graph/StoreExample.java"));
+        final String source = Files.readString(Path.of("src/test/java/io/venation/graph/StoreExample.java"));
         final Matcher shown = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(MODULE.resolve("STORE.md")));
+                .matcher(Files.readString(ROOT.resolve("docs/guides/store.md")));
         assertTrue(shown.find());
         final String compiled = source.substring(source.indexOf("// begin\n") + 9, source.indexOf("        // end"));
         assertEquals(

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the tables in STORE.md with the schema. */
+/** Compares the tables in docs/reference/formats with the schema. */
 class StoreFormatTest {
     private static final Pattern ROW = Pattern.compile("\\| (\\w+) \\| (\\d+) \\| (\\d+) \\|");
 
@@ -79,7 +79,12 @@ class StoreFormatTest {
     }
 
     private static Iterable<String> table(final String message) throws IOException {
-        final String text = Files.readString(Path.of(System.getProperty("venation.root"), "dataplane", "STORE.md"));
+        final Path formats = Path.of(System.getProperty("venation.root"), "docs/reference/formats");
+        final String text = String.join(
+                "\n",
+                Files.readString(formats.resolve("store.md")),
+                Files.readString(formats.resolve("objects.md")),
+                Files.readString(formats.resolve("ordered-maps.md")));
         final int from = text.indexOf("| " + message.substring(message.indexOf('.') + 1));
         assertTrue(from >= 0, message);
         return text.substring(from, text.indexOf("\n\n", from)).lines().toList();
