@@ -62,7 +62,7 @@ final class GuestsTest {
     }
 
     /**
-     * Repeats the table in docs/internals/guests.md. 300 honest strangers visit a node, and an attacker that has done more work. Its keys are in all pages,
+     * Repeats the figures in docs/performance.md. 300 honest strangers visit a node, and an attacker that has done more work. Its keys are in all pages,
      * or in one of them.
      */
     @ParameterizedTest
