@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.venation.bench.internal.wan.EmulatedLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

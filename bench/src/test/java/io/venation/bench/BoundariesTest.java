@@ -232,7 +232,7 @@ final class BoundariesTest {
                 LatticeFrame.class,
                 HostFacts.class,
                 LatticePlane.class,
-                TreeWork.class)) {
+                BenchCommand.class)) {
             for (final ClassModel model : classes(anchor)) {
                 final String own = packageOf(model);
                 if (own.isEmpty()) { // package-info

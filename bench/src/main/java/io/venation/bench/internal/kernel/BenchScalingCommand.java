@@ -1,0 +1,194 @@
+package io.venation.bench.internal.kernel;
+
+import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.measure.Machine;
+import io.venation.bench.internal.measure.Spread;
+import io.venation.cli.Interruption;
+import io.venation.cli.VenationCommand;
+import io.venation.hashing.FrameKernels;
+import io.venation.hashing.Kernels;
+import io.venation.receipt.Suite;
+import io.venation.seal.FrameSealer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.BrokenBarrierException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Measures how the speed of sealing grows with the number of threads: {@code venation bench scaling}. */
+@Command(
+        name = "scaling",
+        description = "Measure how fast 1, 2, 4, … threads seal frames. Each thread has its own frames.",
+        footer = {"", "Prints the total GB/s of all threads, and its ratio to one thread in the same round."})
+public final class BenchScalingCommand implements VenationCommand {
+    private static final long WARM_UP_NS = 3_000_000_000L;
+    private static final long ROUND_NS = 500_000_000L;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--threads",
+            paramLabel = "N",
+            split = ",",
+            description =
+                    "Thread counts to measure (default: the powers of two below the number of cores, and that number).")
+    private List<Integer> threads = powersOfTwo();
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            defaultValue = "9",
+            description = "Rounds (default ${DEFAULT-VALUE}).")
+    private int rounds;
+
+    @Option(names = "--json", description = "Print a JSON array instead of a table.")
+    private boolean json;
+
+    /** Called by picocli. */
+    public BenchScalingCommand() {}
+
+    @Override
+    public Integer call() throws InterruptedException, ExecutionException {
+        require(rounds >= 1, "--rounds=" + rounds + ": must be ≥ 1");
+        for (final int count : threads) {
+            require(count >= 1 && count <= 1_024, "--threads=" + count + ": must be in 1..1024");
+        }
+        report(measure(threads, rounds, WARM_UP_NS, ROUND_NS), Machine.kernels());
+        return 0;
+    }
+
+    /** Returns the GB/s of each round, by the number of threads. One thread is always measured, and comes first. */
+    public static Map<Integer, double[]> measure(
+            final List<Integer> threads, final int rounds, final long warmUpNs, final long roundNs)
+            throws InterruptedException, ExecutionException {
+        final TreeSet<Integer> counts = new TreeSet<>(threads);
+        counts.add(1);
+        final List<Sealing> sealings = new ArrayList<>();
+        for (int i = 0; i < counts.last(); i++) {
+            sealings.add(new Sealing());
+        }
+        final Map<Integer, double[]> gbPerS = new LinkedHashMap<>();
+        try (ExecutorService pool = Executors.newFixedThreadPool(counts.last())) {
+            seal(pool, sealings, warmUpNs);
+            for (int round = 0; round < rounds; round++) {
+                for (final int count : counts) {
+                    Interruption.require();
+                    gbPerS.computeIfAbsent(count, n -> new double[rounds])[round] =
+                            seal(pool, sealings.subList(0, count), roundNs);
+                }
+            }
+        }
+        return gbPerS;
+    }
+
+    public static List<Integer> powersOfTwo() {
+        final int cores = Runtime.getRuntime().availableProcessors();
+        final TreeSet<Integer> counts = new TreeSet<>(List.of(cores));
+        for (int count = 1; count < cores; count *= 2) {
+            counts.add(count);
+        }
+        return List.copyOf(counts);
+    }
+
+    private void require(final boolean holds, final String message) {
+        if (!holds) {
+            throw new ParameterException(spec.commandLine(), message);
+        }
+    }
+
+    /** Returns the sum of the speeds that the threads measure, in GB/s. */
+    private static double seal(final ExecutorService pool, final List<Sealing> sealings, final long durationNs)
+            throws InterruptedException, ExecutionException {
+        final CyclicBarrier start = new CyclicBarrier(sealings.size());
+        final List<Callable<Double>> work = new ArrayList<>();
+        for (final Sealing sealing : sealings) {
+            work.add(() -> seal(sealing, start, durationNs));
+        }
+        double gbPerS = 0;
+        for (final Future<Double> result : pool.invokeAll(work)) {
+            gbPerS += result.get();
+        }
+        return gbPerS;
+    }
+
+    private static double seal(final Sealing sealing, final CyclicBarrier start, final long durationNs)
+            throws InterruptedException, BrokenBarrierException {
+        start.await();
+        final long startNs = System.nanoTime();
+        long bytes = 0;
+        long elapsedNs;
+        do {
+            bytes += sealing.seal();
+            elapsedNs = System.nanoTime() - startNs;
+        } while (elapsedNs < durationNs);
+        return (double) bytes / elapsedNs;
+    }
+
+    /** Seals the frames of one thread. */
+    private static final class Sealing {
+        private final FrameBatch frames = new FrameBatch();
+        private final FrameKernels kernels = Kernels.select();
+        private final FrameSealer sealer = new FrameSealer(kernels, Suite.DEFAULT, false);
+        private final int[] payloadLengths = new int[FrameBatch.COUNT];
+
+        Sealing() {
+            Arrays.fill(payloadLengths, FrameKernels.FRAME_LENGTH);
+        }
+
+        /** Seals all frames and returns the number of bytes. */
+        long seal() {
+            sealer.seal(frames.sealedFrames(), FrameBatch.STRIDE, FrameBatch.COUNT, 0, payloadLengths);
+            return (long) FrameBatch.COUNT * FrameKernels.FRAME_LENGTH;
+        }
+    }
+
+    private void report(final Map<Integer, double[]> gbPerS, final String kernels) {
+        final BenchOutput output = new BenchOutput(spec, json);
+        output.line("%s", Machine.describe());
+        output.line("seal, 16 frames per call, %s, %d rounds", kernels, rounds);
+        output.line("%7s %9s %19s %7s %15s", "threads", "GB/s", "min..max", "ratio", "min..max");
+        final double[] ofOneThread = gbPerS.get(1);
+        gbPerS.forEach((count, ofCount) -> {
+            final double[] ratios = new double[rounds];
+            Arrays.setAll(ratios, round -> ofCount[round] / ofOneThread[round]);
+            final double[] speeds = ofCount.clone();
+            Arrays.sort(speeds);
+            Arrays.sort(ratios);
+            final Map<String, Object> row = output.row();
+            row.put("machine", Machine.describe());
+            row.put("kernels", kernels);
+            row.put("threads", count);
+            row.put("rounds", rounds);
+            row.put("gb_per_s", Spread.of(speeds).median());
+            row.put("gb_per_s_min", speeds[0]);
+            row.put("gb_per_s_max", speeds[rounds - 1]);
+            row.put("ratio", Spread.of(ratios).median());
+            row.put("ratio_min", ratios[0]);
+            row.put("ratio_max", ratios[rounds - 1]);
+            output.line(
+                    "%7d %9.3f %9.3f..%-8.3f %7.3f %7.3f..%-6.3f",
+                    count,
+                    Spread.of(speeds).median(),
+                    speeds[0],
+                    speeds[rounds - 1],
+                    Spread.of(ratios).median(),
+                    ratios[0],
+                    ratios[rounds - 1]);
+        });
+        output.finish();
+    }
+}

@@ -1,0 +1,216 @@
+package io.venation.bench.internal.stream;
+
+import io.venation.aeron.LatticePlane;
+import io.venation.bench.internal.kernel.FrameBatch;
+import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.measure.Machine;
+import io.venation.bench.internal.measure.Spread;
+import io.venation.cli.Interruption;
+import io.venation.cli.VenationCommand;
+import io.venation.frame.LatticeFrame;
+import io.venation.hashing.Kernels;
+import io.venation.receipt.Suite;
+import io.venation.seal.FrameSealer;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.HistogramLogWriter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Measures the round-trip time of single frames, raw and sealed: {@code venation bench latency}. */
+@Command(
+        name = "latency",
+        description = "Measure the round-trip time of single frames between two threads, raw and sealed.",
+        footer = {
+            "",
+            "Frames are due at a fixed rate (open loop). The time starts when a frame is due, not when it is sent, so a "
+                    + "pause counts for every frame that it delays. Both threads and the media driver run in one process."
+        })
+public final class BenchLatencyCommand implements VenationCommand {
+    private static final double[] PERCENTILES = {50, 99, 99.9, 100};
+    private static final int SEAL_CALLS = 20_000;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--transport",
+            paramLabel = "ipc|udp",
+            split = ",",
+            defaultValue = "ipc,udp",
+            description = "Shared memory (ipc), the loopback interface (udp), or both (default ${DEFAULT-VALUE}).")
+    private List<String> transports;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            defaultValue = "10000",
+            description = "Frames per second (default ${DEFAULT-VALUE}).")
+    private int framesPerSecond;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            defaultValue = "4",
+            description = "Duration of each measurement, after an equal warm-up (default ${DEFAULT-VALUE} s).")
+    private int seconds;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            defaultValue = "5",
+            description = "Rounds (default ${DEFAULT-VALUE}).")
+    private int rounds;
+
+    @Option(
+            names = "--hdr",
+            paramLabel = "DIR",
+            description = "Write a .hdr log of all rounds and an SVG chart of the percentiles to this folder.")
+    private Path hdrDirectory;
+
+    @Option(names = "--json", description = "Print a JSON array instead of a table.")
+    private boolean json;
+
+    private BenchOutput output;
+
+    /** Called by picocli. */
+    public BenchLatencyCommand() {}
+
+    @Override
+    public Integer call() throws IOException, InterruptedException, ExecutionException {
+        if (framesPerSecond < 1 || framesPerSecond > 1_000_000 || seconds < 1 || rounds < 1) {
+            throw new ParameterException(
+                    spec.commandLine(), "--rate must be from 1 to 1000000, --seconds and --rounds at least 1");
+        }
+        final Map<String, PingPong> pingPongs = new LinkedHashMap<>();
+        transports.forEach(transport -> pingPongs.put(transport, pingPong(transport)));
+        output = new BenchOutput(spec, json);
+        output.line("%s", Machine.describe());
+        output.line("%-18s %10s %21s %10s %10s %10s", "round trip, us", "p50", "min..max", "p99", "p99.9", "max");
+        Interruption.defer();
+        try (LatticePlane plane = LatticePlane.launch()) {
+            for (final Map.Entry<String, PingPong> transport : pingPongs.entrySet()) {
+                measure(plane, transport.getKey(), transport.getValue());
+            }
+        }
+        output.finish();
+        return 0;
+    }
+
+    private PingPong pingPong(final String transport) {
+        return switch (transport) {
+            case "ipc" -> new PingPong("aeron:ipc", "aeron:ipc");
+            case "udp" -> new PingPong(AeronWays.loopback(), AeronWays.loopback());
+            default ->
+                throw new ParameterException(spec.commandLine(), "--transport=" + transport + ": must be ipc or udp");
+        };
+    }
+
+    private void measure(final LatticePlane plane, final String transport, final PingPong pingPong)
+            throws IOException, InterruptedException, ExecutionException {
+        final Map<PingPong.Variant, List<Histogram>> turns = new EnumMap<>(PingPong.Variant.class);
+        final double[] sealMicros = new double[rounds];
+        for (int round = 0; round < rounds; round++) {
+            sealMicros[round] = sealMicros();
+            for (final PingPong.Variant variant : PingPong.Variant.values()) {
+                Interruption.require();
+                turns.computeIfAbsent(variant, v -> new ArrayList<>())
+                        .add(pingPong.measure(plane, variant, framesPerSecond, TimeUnit.SECONDS.toNanos(seconds)));
+            }
+        }
+        final Map<PingPong.Variant, Double> p50 = new EnumMap<>(PingPong.Variant.class);
+        turns.forEach((variant, histograms) -> {
+            final String name = variant.name().toLowerCase(Locale.ROOT);
+            final double[][] micros = new double[PERCENTILES.length][];
+            Arrays.setAll(
+                    micros,
+                    i -> histograms.stream()
+                            .mapToDouble(histogram -> histogram.getValueAtPercentile(PERCENTILES[i]) / 1e3)
+                            .sorted()
+                            .toArray());
+            p50.put(variant, Spread.of(micros[0]).median());
+            row(transport, name, micros);
+            output.line(
+                    "%-18s %10.1f %10.1f..%-10.1f %9.1f %10.1f %10.1f",
+                    transport + ' ' + name,
+                    Spread.of(micros[0]).median(),
+                    micros[0][0],
+                    micros[0][rounds - 1],
+                    Spread.of(micros[1]).median(),
+                    Spread.of(micros[2]).median(),
+                    Spread.of(micros[3]).median());
+        });
+        final double seal = Spread.of(sealMicros).median();
+        final double difference = p50.get(PingPong.Variant.SEALED) - p50.get(PingPong.Variant.RAW);
+        output.line(
+                "%s: sealed - raw = %.1f us at p50 (expected: 4 seals + 3 us = %.1f us)",
+                transport, difference, 4 * seal + 3);
+        if (hdrDirectory != null) {
+            write(transport, turns);
+        }
+    }
+
+    private void row(final String transport, final String variant, final double[][] micros) {
+        final Map<String, Object> row = output.row("ping-pong " + transport, variant);
+        row.put("frames_per_s", framesPerSecond);
+        final String[] names = {"p50_us", "p99_us", "p999_us", "max_us"};
+        for (int i = 0; i < names.length; i++) {
+            row.put(names[i], Spread.of(micros[i]).median());
+            row.put(names[i] + "_min", micros[i][0]);
+            row.put(names[i] + "_max", micros[i][rounds - 1]);
+        }
+        row.put("rounds", rounds);
+    }
+
+    /** Returns the time to seal one frame in the first-level cache, in microseconds. */
+    private static double sealMicros() {
+        final FrameBatch frames = new FrameBatch();
+        final FrameSealer sealer = new FrameSealer(Kernels.select(), Suite.DEFAULT, false);
+        final int[] payloadLengths = {LatticeFrame.LENGTH};
+        double best = Double.MAX_VALUE;
+        for (int turn = 0; turn < 5; turn++) {
+            final long startNs = System.nanoTime();
+            for (int i = 0; i < SEAL_CALLS; i++) {
+                sealer.seal(frames.sealedFrames(), FrameBatch.STRIDE, 1, i, payloadLengths);
+            }
+            best = Math.min(best, (System.nanoTime() - startNs) / 1e3 / SEAL_CALLS);
+        }
+        return best;
+    }
+
+    private void write(final String transport, final Map<PingPong.Variant, List<Histogram>> turns) throws IOException {
+        Files.createDirectories(hdrDirectory);
+        final Map<String, Histogram> sums = new LinkedHashMap<>();
+        for (final Map.Entry<PingPong.Variant, List<Histogram>> entry : turns.entrySet()) {
+            final String name = transport + '-' + entry.getKey().name().toLowerCase(Locale.ROOT);
+            final Histogram sum = new Histogram(TimeUnit.MINUTES.toNanos(1), 3);
+            try (PrintStream out =
+                    new PrintStream(hdrDirectory.resolve(name + ".hdr").toFile())) {
+                final HistogramLogWriter log = new HistogramLogWriter(out);
+                log.outputLogFormatVersion();
+                log.outputLegend();
+                for (final Histogram histogram : entry.getValue()) {
+                    log.outputIntervalHistogram(histogram);
+                    sum.add(histogram);
+                }
+            }
+            sums.put(name, sum);
+        }
+        Files.writeString(hdrDirectory.resolve(transport + ".svg"), PercentilePlot.svg(Machine.describe(), sums));
+    }
+}

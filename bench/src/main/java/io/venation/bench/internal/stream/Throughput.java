@@ -1,0 +1,201 @@
+package io.venation.bench.internal.stream;
+
+import com.sun.management.ThreadMXBean;
+import io.venation.bench.internal.measure.Spread;
+import io.venation.cli.CommandFailure;
+import io.venation.cli.Interruption;
+import io.venation.frame.LatticeFrame;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
+
+/**
+ * Measures the speed and the memory allocation of several transports. Each round measures all of them, one after the
+ * other, with one sending and one receiving thread.
+ */
+public final class Throughput {
+    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    private static final long START_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long SILENCE_NS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Enough to take the frames that an open transport has kept from its last measurement. */
+    static final long RESUME_NS = TimeUnit.MILLISECONDS.toNanos(40);
+
+    private final Map<String, Supplier<FrameWay>> ways = new LinkedHashMap<>();
+
+    /** Results of one transport, in the order of the rounds. */
+    public record Figure(String variant, double[] gbPerS, double bytesAllocatedPerFrame) {
+        public double median() {
+            return Spread.of(gbPerS).median();
+        }
+
+        public double min() {
+            return Arrays.stream(gbPerS).min().orElseThrow();
+        }
+
+        public double max() {
+            return Arrays.stream(gbPerS).max().orElseThrow();
+        }
+    }
+
+    /** Adds a transport. Each round opens a new one. */
+    public Throughput add(final String variant, final Supplier<FrameWay> way) {
+        ways.put(variant, way);
+        return this;
+    }
+
+    public Map<String, Supplier<FrameWay>> ways() {
+        return ways;
+    }
+
+    /** Measures each transport once per round, after one round to warm up. Each round opens it anew. */
+    public List<Figure> measure(final int rounds, final long durationNs)
+            throws InterruptedException, ExecutionException {
+        final Map<String, List<Window>> windows = new LinkedHashMap<>();
+        try (ThreadPair threads = new ThreadPair()) {
+            for (int round = -1; round < rounds; round++) {
+                for (final Map.Entry<String, Supplier<FrameWay>> way : ways.entrySet()) {
+                    try (FrameWay frames = way.getValue().get()) {
+                        final Window window = run(threads, frames, START_NS, durationNs);
+                        if (round >= 0) {
+                            windows.computeIfAbsent(way.getKey(), _ -> new ArrayList<>())
+                                    .add(window);
+                        }
+                    }
+                }
+            }
+        }
+        return figures(windows);
+    }
+
+    private static List<Figure> figures(final Map<String, List<Window>> windows) {
+        final List<Figure> figures = new ArrayList<>();
+        windows.forEach((variant, all) -> figures.add(new Figure(
+                variant,
+                all.stream().mapToDouble(Window::gbPerS).toArray(),
+                all.stream().mapToDouble(Window::bytesAllocatedPerFrame).min().orElseThrow())));
+        return figures;
+    }
+
+    /** Contains one measurement. The processor time includes the time before the start. */
+    record Window(long frames, long elapsedNs, long allocatedBytes, long cpuNs) {
+        double gbPerS() {
+            return (double) frames * LatticeFrame.LENGTH / elapsedNs;
+        }
+
+        double bytesAllocatedPerFrame() {
+            return (double) allocatedBytes / Math.max(1, frames);
+        }
+    }
+
+    /** Sends and receives for some time. The result omits the first {@code uncountedNs}. */
+    static Window run(final ThreadPair threads, final FrameWay frames, final long uncountedNs, final long durationNs)
+            throws InterruptedException, ExecutionException {
+        Interruption.require();
+        final long startNs = System.nanoTime() + uncountedNs;
+        final Future<Window> sending = threads.onSender(() -> window(frames::send, startNs, durationNs));
+        final Window received;
+        try {
+            received = threads.onReceiver(() -> window(frames::receive, startNs, durationNs))
+                    .get();
+        } finally {
+            sending.get(); // also after a failure, because the caller closes the transport
+        }
+        return new Window(
+                received.frames,
+                received.elapsedNs,
+                sending.get().allocatedBytes + received.allocatedBytes,
+                sending.get().cpuNs + received.cpuNs);
+    }
+
+    /**
+     * Sends for some time, and receives until the transport is empty. Returns the GB/s from the start to the last frame. The next burst
+     * finds no frames of this one, so bursts can be short.
+     */
+    public static double burst(final ThreadPair threads, final FrameWay frames, final long durationNs)
+            throws InterruptedException, ExecutionException {
+        final long startNs = System.nanoTime();
+        final Future<Long> sending = threads.onSender(() -> sendAll(frames, startNs, durationNs));
+        try {
+            return threads.onReceiver(() -> receiveAll(frames, startNs, sending))
+                    .get()
+                    .gbPerS();
+        } finally {
+            sending.get(); // also after a failure, because the caller closes the transport
+        }
+    }
+
+    /** Returns the number of frames. */
+    private static long sendAll(final FrameWay frames, final long startNs, final long durationNs) {
+        final long count = window(frames::send, startNs, durationNs).frames;
+        final long endNs = System.nanoTime();
+        while (!frames.flush()) {
+            requireProgress(endNs);
+            Thread.yield();
+        }
+        return count;
+    }
+
+    private static Window receiveAll(final FrameWay frames, final long startNs, final Future<Long> sending)
+            throws InterruptedException, ExecutionException {
+        final IdleStrategy idle = idleStrategy();
+        long received = 0;
+        long lastNs = startNs;
+        while (!sending.isDone() || received < sending.get()) {
+            final int count = frames.receive();
+            idle.idle(count);
+            received += count;
+            if (count > 0) {
+                lastNs = System.nanoTime();
+            } else if (sending.isDone()) {
+                requireProgress(lastNs);
+            }
+        }
+        return new Window(received, System.nanoTime() - startNs, 0, 0);
+    }
+
+    /** Fails if the last progress was more than a minute ago. */
+    static void requireProgress(final long lastNs) {
+        if (System.nanoTime() - lastNs > SILENCE_NS) {
+            throw new CommandFailure("a transport has not delivered its frames within a minute");
+        }
+    }
+
+    private static IdleStrategy idleStrategy() {
+        return new BackoffIdleStrategy(100, 20, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MICROSECONDS.toNanos(50));
+    }
+
+    /** Starts to send or receive at once, but counts only from the start time on. */
+    private static Window window(final IntSupplier work, final long startNs, final long durationNs) {
+        final IdleStrategy idle = idleStrategy();
+        final long cpuBeforeNs = THREADS.getCurrentThreadCpuTime();
+        while (System.nanoTime() - startNs < 0) {
+            idle.idle(work.getAsInt());
+        }
+        final long allocatedBefore = THREADS.getCurrentThreadAllocatedBytes();
+        final long beginNs = System.nanoTime();
+        long frames = 0;
+        long elapsedNs;
+        do {
+            final int count = work.getAsInt();
+            idle.idle(count);
+            frames += count;
+            elapsedNs = System.nanoTime() - beginNs;
+        } while (elapsedNs < durationNs);
+        return new Window(
+                frames,
+                elapsedNs,
+                THREADS.getCurrentThreadAllocatedBytes() - allocatedBefore,
+                THREADS.getCurrentThreadCpuTime() - cpuBeforeNs);
+    }
+}

@@ -1,0 +1,297 @@
+package io.venation.bench.internal.wan;
+
+import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.measure.Machine;
+import io.venation.bench.internal.measure.Spread;
+import io.venation.cli.CommandFailure;
+import io.venation.cli.Interruption;
+import io.venation.cli.LineUnit;
+import io.venation.cli.VenationCommand;
+import io.venation.nativehash.ProcessDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Compares transfers over an emulated long line with kernel TCP: {@code venation bench link}. */
+@Command(
+        name = "link",
+        description = "Compare `venation send` with kernel TCP on an emulated long line. Needs Linux, root, cc and ip.",
+        footer = {
+            "",
+            "The line connects two network namespaces of this machine, so both use the same line. Each measurement starts"
+                    + " a new line. In one round, all variants lose the same packets. The files are in /dev/shm. TCP gets"
+                    + " 30 s at most; its rate then is that of the received bytes. `receive` and `store serve` have moved a"
+                    + " smaller file before, because they run for a long time. The clock starts when the JVM and its"
+                    + " media driver run. With keys, the TLS handshake has begun by then.",
+        })
+public final class BenchLinkCommand implements VenationCommand {
+    private static final Path MEMORY = Path.of("/dev/shm");
+    private static final String BBR = "peer:tcp-bbr";
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "BITS",
+            defaultValue = "400m",
+            converter = LineUnit.Rate.class,
+            description = "Bits per second of the line (default ${DEFAULT-VALUE}).")
+    private long bytesPerSecond;
+
+    @Option(
+            names = "--rtt",
+            paramLabel = "TIME",
+            defaultValue = "80ms",
+            converter = LineUnit.Time.class,
+            description = "Round trip (default ${DEFAULT-VALUE}).")
+    private long roundTripNs;
+
+    @Option(
+            names = "--queue",
+            paramLabel = "TIME",
+            defaultValue = "40ms",
+            converter = LineUnit.Time.class,
+            description = "Time in which the line sends a full queue (default ${DEFAULT-VALUE}).")
+    private long queueNs;
+
+    @Option(
+            names = "--loss",
+            paramLabel = "PERCENT",
+            defaultValue = "0%",
+            converter = LineUnit.Share.class,
+            description = "Lost packets in each direction (default ${DEFAULT-VALUE}).")
+    private double loss;
+
+    @Option(
+            names = "--burst",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Packets that are lost in a row (default ${DEFAULT-VALUE}).")
+    private int burst;
+
+    @Option(
+            names = "--reorder",
+            paramLabel = "PERCENT",
+            defaultValue = "0%",
+            converter = LineUnit.Share.class,
+            description = "Packets that arrive 2 ms late, after later ones (default ${DEFAULT-VALUE}).")
+    private double reordered;
+
+    @Option(
+            names = "--outage",
+            paramLabel = "TIME",
+            defaultValue = "0s",
+            converter = LineUnit.Time.class,
+            description = "Duration of an outage, in which both directions lose all packets (default: no outages).")
+    private long outageNs;
+
+    @Option(
+            names = "--outage-every",
+            paramLabel = "TIME",
+            defaultValue = "10s",
+            converter = LineUnit.Time.class,
+            description =
+                    "Each period of this length contains one outage, at a random time (default ${DEFAULT-VALUE}).")
+    private long outagePeriodNs;
+
+    @Option(
+            names = "--mb",
+            paramLabel = "N",
+            defaultValue = "200",
+            description = "Size of the file in megabytes (default ${DEFAULT-VALUE}).")
+    private int megabytes;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Rounds; the result is the median (default ${DEFAULT-VALUE}).")
+    private int rounds;
+
+    @Option(
+            names = "--variants",
+            paramLabel = "NAME",
+            split = ",",
+            description =
+                    "Transfers to compare with TCP BBR (default: cubic,send,open; --all selects all). `cubic` is TCP cubic."
+                            + " `open` is `send --open`, and `buffer` is the same with the socket buffers that Linux allows by"
+                            + " default. `sync` is `snapshot sync`, and `opensync` is the same with --open."
+                            + " `share` is `send` beside a TCP BBR connection.")
+    private EnumSet<Variant> variants;
+
+    @Option(
+            names = "--delay",
+            paramLabel = "BITS",
+            converter = LineUnit.Rate.class,
+            description = "Also measure the delay of a stream with this rate from `LinkWriter` to `LinkReader`,"
+                    + " without parity and with --parity 10. The journals are in the temporary directory.")
+    private Long delayBytesPerSecond;
+
+    @Option(names = "--open", description = "Measure --delay without keys.")
+    private boolean isDelayOpen;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            defaultValue = "20",
+            description = "Duration of each stream of --delay (default ${DEFAULT-VALUE}).")
+    private int delaySeconds;
+
+    @Option(
+            names = "--all",
+            description =
+                    "Measure lines of 400 and 100 Mbit/s with 0, 0.1 and 1 %% loss, with bursts of 50 lost packets,"
+                            + " and with 1 %% reordered packets. This takes about 20 minutes per round.")
+    private boolean all;
+
+    @Option(names = "--json", description = "Print a JSON array instead of text.")
+    private boolean json;
+
+    private BenchOutput output;
+
+    /** Called by picocli. */
+    public BenchLinkCommand() {}
+
+    /** A transfer to compare with TCP BBR. */
+    private enum Variant {
+        CUBIC,
+        SEND,
+        OPEN,
+        BUFFER,
+        SYNC,
+        OPENSYNC,
+        SHARE
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (burst < 1 || megabytes < 1 || rounds < 1 || delaySeconds < 1) {
+            throw new ParameterException(
+                    spec.commandLine(), "--burst, --mb, --rounds and --seconds must be at least 1");
+        }
+        if (outageNs >= outagePeriodNs) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--outage=" + outageNs / 1e9 + "s: must be shorter than --outage-every=" + outagePeriodNs / 1e9
+                            + "s");
+        }
+        final String cause = EmulatedLine.unavailabilityCause();
+        if (cause != null) {
+            throw new CommandFailure(cause);
+        }
+        if (variants == null) {
+            variants = all ? EnumSet.allOf(Variant.class) : EnumSet.of(Variant.CUBIC, Variant.SEND, Variant.OPEN);
+        }
+        output = new BenchOutput(spec, json);
+        output.line("%s", Machine.describe());
+        Interruption.defer();
+        try (ProcessDirectory folder = ProcessDirectory.create(MEMORY)) {
+            final LineTransfers transfers = new LineTransfers(folder.path(), megabytes * 1_000_000L);
+            for (final LineSettings settings : lines()) {
+                measure(settings, transfers);
+                if (delayBytesPerSecond != null) {
+                    delay(settings, transfers, 0);
+                    delay(settings, transfers, 10);
+                }
+            }
+        }
+        output.finish();
+        return 0;
+    }
+
+    private List<LineSettings> lines() {
+        final LineSettings line = new LineSettings(
+                bytesPerSecond, roundTripNs, queueNs, loss, burst, reordered, outageNs, outagePeriodNs);
+        if (!all) {
+            return List.of(line);
+        }
+        final List<LineSettings> lines = new ArrayList<>();
+        for (final int megabits : new int[] {400, 100}) {
+            for (final double share : new double[] {0, 0.001, 0.01}) {
+                lines.add(line.with(megabits, share, 1, 0));
+            }
+            lines.add(line.with(megabits, 0.001, 50, 0));
+            lines.add(line.with(megabits, 0, 1, 0.01));
+        }
+        return lines;
+    }
+
+    /** Measures TCP BBR and each variant once. Returns the bytes per second by name. */
+    private Map<String, Double> round(final LineSettings line, final LineTransfers transfers, final int seed)
+            throws IOException, InterruptedException {
+        final Map<String, Double> rates = new LinkedHashMap<>();
+        rates.put(BBR, transfers.tcp(line, seed, "bbr"));
+        for (final Variant variant : variants) {
+            switch (variant) {
+                case CUBIC -> rates.put("peer:tcp-cubic", transfers.tcp(line, seed, "cubic"));
+                case SEND -> rates.put("send", transfers.send(line, seed, false));
+                case OPEN -> rates.put("send --open", transfers.send(line, seed, true));
+                case BUFFER -> rates.put("small socket buffer", transfers.sendWithSmallBuffers(line, seed));
+                case SYNC -> rates.put("sync", transfers.sync(line, seed, false));
+                case OPENSYNC -> rates.put("sync --open", transfers.sync(line, seed, true));
+                case SHARE -> rates.putAll(transfers.share(line, seed));
+            }
+        }
+        return rates;
+    }
+
+    /** Measures all variants on one line in turns. */
+    private void measure(final LineSettings settings, final LineTransfers transfers)
+            throws IOException, InterruptedException {
+        final Map<String, double[]> megabits = new LinkedHashMap<>();
+        for (int round = 0; round < rounds; round++) {
+            for (final Map.Entry<String, Double> rate :
+                    round(settings, transfers, round + 1).entrySet()) {
+                megabits.computeIfAbsent(rate.getKey(), name -> new double[rounds])[round] = rate.getValue() / 125e3;
+            }
+        }
+        megabits.values().forEach(Arrays::sort);
+        output.line("%s", settings);
+        megabits.forEach((name, sorted) -> {
+            final double median = Spread.of(sorted).median();
+            final double ratio = median / Spread.of(megabits.get(BBR)).median();
+            output.line(
+                    "  %-19s %6.1f Mbit/s (%.1f..%.1f), %.2f x BBR",
+                    name, median, sorted[0], sorted[rounds - 1], ratio);
+            final Map<String, Object> row = output.row("link", name);
+            row.putAll(settings.toMap());
+            row.put("mbit_per_s", median);
+            row.put("mbit_per_s_min", sorted[0]);
+            row.put("mbit_per_s_max", sorted[rounds - 1]);
+            row.put("ratio_to_bbr", ratio);
+            row.put("rounds", rounds);
+        });
+    }
+
+    private void delay(final LineSettings settings, final LineTransfers transfers, final int parity)
+            throws IOException, InterruptedException {
+        final LinkDelay.Result result =
+                transfers.delay(settings, delayBytesPerSecond, delaySeconds, parity, isDelayOpen);
+        final double p50Ms = result.delays().getValueAtPercentile(50) / 1e6;
+        final double p99Ms = result.delays().getValueAtPercentile(99) / 1e6;
+        final double fsyncP50Ms = result.fsyncs().getValueAtPercentile(50) / 1e6;
+        final double fsyncP99Ms = result.fsyncs().getValueAtPercentile(99) / 1e6;
+        output.line(
+                "  stream of %.1f Mbit/s, parity %d: delay p50 %.1f ms, p99 %.1f ms, after an fsync of p50 %.1f ms, p99 %.1f ms",
+                delayBytesPerSecond / 125e3, parity, p50Ms, p99Ms, fsyncP50Ms, fsyncP99Ms);
+        final Map<String, Object> row = output.row("link delay", "parity " + parity);
+        row.putAll(settings.toMap());
+        row.put("stream_mbit_per_s", delayBytesPerSecond / 125e3);
+        row.put("open", isDelayOpen);
+        row.put("p50_ms", p50Ms);
+        row.put("p99_ms", p99Ms);
+        row.put("fsync_p50_ms", fsyncP50Ms);
+        row.put("fsync_p99_ms", fsyncP99Ms);
+    }
+}

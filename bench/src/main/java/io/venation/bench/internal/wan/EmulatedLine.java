@@ -1,0 +1,276 @@
+package io.venation.bench.internal.wan;
+
+import io.venation.bench.internal.measure.Machine;
+import io.venation.cli.ChildJvm;
+import io.venation.cli.CommandFailure;
+import io.venation.cli.Interruption;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.agrona.CloseHelper;
+
+/**
+ * Connects two network namespaces with an emulated line, and runs commands at its two ends. The emulator is {@code line.c}.
+ *
+ * <p>The namespaces and all processes end with this object, and also if this JVM is killed. One thread.
+ */
+public final class EmulatedLine implements AutoCloseable {
+    /** Describes one end of the line. */
+    enum Site {
+        A("10.77.0.1"),
+        B("10.77.0.2");
+
+        private final String address;
+
+        Site(final String address) {
+            this.address = address;
+        }
+
+        String address() {
+            return address;
+        }
+    }
+
+    /** Refers to a process at one end of the line. Its output is in files, so that it never waits for a reader. */
+    record Command(String name, Process process, Path out, Path err) {
+        /** Waits until the process has printed a text on standard error. */
+        void awaitGreeting(final String text) throws IOException, InterruptedException {
+            await(err, text);
+        }
+
+        /** Waits until the process has printed a line on standard output. */
+        void awaitOutput() throws IOException, InterruptedException {
+            await(out, "\n");
+        }
+
+        private void await(final Path file, final String text) throws IOException, InterruptedException {
+            while (!Files.readString(file).contains(text)) {
+                if (process.waitFor(POLL_MS, TimeUnit.MILLISECONDS)
+                        && !Files.readString(file).contains(text)) {
+                    throw failure();
+                }
+                Interruption.require();
+            }
+        }
+
+        /** Waits for the end of the process. Returns false if it takes longer. */
+        boolean endsWithin(final long limitNs) throws InterruptedException {
+            final long startNs = System.nanoTime();
+            while (!process.waitFor(POLL_MS, TimeUnit.MILLISECONDS)) {
+                Interruption.require();
+                if (System.nanoTime() - startNs > limitNs) {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        /** Waits for the end of the process and returns its standard output. */
+        String output() throws IOException, InterruptedException {
+            endsWithin(Long.MAX_VALUE);
+            if (process.exitValue() != 0) {
+                throw failure();
+            }
+            return Files.readString(out);
+        }
+
+        /** Ends the process and returns its standard output. */
+        String end() throws IOException, InterruptedException {
+            process.destroy();
+            process.waitFor();
+            return Files.readString(out);
+        }
+
+        private CommandFailure failure() throws IOException {
+            final List<String> lines = Files.readAllLines(err);
+            return new CommandFailure(name + " ended with exit code " + process.exitValue()
+                    + (lines.isEmpty() ? "" : ": " + lines.getLast()));
+        }
+    }
+
+    private static final long POLL_MS = 5;
+    /** The bits of CAP_NET_ADMIN and CAP_SYS_ADMIN. */
+    private static final long NEEDED_CAPABILITIES = 1L << 12 | 1L << 21;
+
+    private final Path folder;
+    private final Path program;
+    private final Process emulator;
+    private final String[] namespaces = new String[Site.values().length];
+    private final List<Process> processes = new ArrayList<>();
+    private int commandCount;
+    /** Option for each JVM that starts later, or null. */
+    private String javaOption;
+
+    private EmulatedLine(final Path folder, final Path program, final Process emulator) {
+        this.folder = folder;
+        this.program = program;
+        this.emulator = emulator;
+    }
+
+    /**
+     * Returns why this machine cannot emulate a line, with the remedy.
+     *
+     * @return one line, or null if it can.
+     */
+    public static String unavailabilityCause() {
+        if ((capabilities() & NEEDED_CAPABILITIES) != NEEDED_CAPABILITIES) {
+            return "an emulated line needs Linux and root: run the command with sudo (containers: --privileged)";
+        }
+        if (!Files.exists(Path.of("/dev/net/tun"))) {
+            return "/dev/net/tun is missing: run 'modprobe tun' (containers: --device /dev/net/tun --cap-add NET_ADMIN)";
+        }
+        if (!isCommand("cc")) {
+            return "cc is missing: install a C compiler (Debian: apt install gcc)";
+        }
+        return isCommand("ip") ? null : "ip is missing: install iproute2 (Debian: apt install iproute2)";
+    }
+
+    private static long capabilities() {
+        try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"))) {
+            return lines.filter(line -> line.startsWith("CapEff:"))
+                    .mapToLong(line -> Long.parseUnsignedLong(line.substring(7).strip(), 16))
+                    .findFirst()
+                    .orElse(0);
+        } catch (final IOException e) {
+            return 0; // not Linux
+        }
+    }
+
+    private static boolean isCommand(final String name) {
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
+    }
+
+    /**
+     * Compiles the emulator.
+     *
+     * @param folder for the program.
+     * @return the program.
+     */
+    static Path compile(final Path folder) throws IOException, InterruptedException {
+        final Path source = folder.resolve("line.c");
+        try (InputStream in = EmulatedLine.class.getResourceAsStream("line.c")) {
+            Files.copy(in, source);
+        }
+        final Path program = folder.resolve("emulator");
+        Machine.run("cc", "-O2", "-o", program.toString(), source.toString());
+        return program;
+    }
+
+    /**
+     * Starts a line.
+     *
+     * @param program  the compiled emulator.
+     * @param folder   for the output of commands.
+     * @param settings of the line.
+     * @param seed     of the random losses and outages. The same seed loses the same packets, and has outages at the same times.
+     * @return the line.
+     */
+    static EmulatedLine start(final Path program, final Path folder, final LineSettings settings, final int seed)
+            throws IOException, InterruptedException {
+        final List<String> command = new ArrayList<>(List.of(program.toString(), "run"));
+        command.addAll(settings.arguments(seed));
+        final EmulatedLine line = new EmulatedLine(
+                folder,
+                program,
+                new ProcessBuilder(command)
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start());
+        boolean isReady = false;
+        try {
+            line.connect();
+            isReady = true;
+            return line;
+        } finally {
+            if (!isReady) {
+                line.close();
+            }
+        }
+    }
+
+    private void connect() throws IOException, InterruptedException {
+        final BufferedReader paths = emulator.inputReader();
+        for (final Site site : Site.values()) {
+            namespaces[site.ordinal()] = paths.readLine();
+            if (namespaces[site.ordinal()] == null) {
+                throw new CommandFailure("the emulator of the line did not start: see the message above");
+            }
+        }
+        for (final Site site : Site.values()) {
+            run(site, "ip", "link", "set", "lo", "up");
+            run(site, "ip", "address", "add", site.address() + "/24", "dev", "line");
+            run(site, "ip", "link", "set", "line", "up", "txqueuelen", "10000"); // packets wait in the line's own queue
+            run(
+                    site,
+                    "sysctl",
+                    "-qw",
+                    "net.ipv4.tcp_rmem=4096 131072 33554432",
+                    "net.ipv4.tcp_wmem=4096 131072 33554432");
+        }
+    }
+
+    /** Sets the congestion control of new TCP connections from a site: {@code bbr} or {@code cubic}. */
+    void setCongestionControl(final Site site, final String name) throws IOException, InterruptedException {
+        // The sysctl of a namespace accepts only the algorithms that the host allows to all users.
+        run(site, "ip", "route", "change", "10.77.0.0/24", "dev", "line", "src", site.address(), "congctl", name);
+    }
+
+    /** Gives an option to all JVMs that start from now on. */
+    void setJavaOption(final String option) {
+        javaOption = option;
+    }
+
+    private void run(final Site site, final String... command) throws IOException, InterruptedException {
+        start(site, String.join(" ", command), List.of(command)).output();
+    }
+
+    /** Starts a {@code venation} command as users do, with the launcher that started this process if there was one. */
+    Command startVenation(final Site site, final String... arguments) throws IOException {
+        final String launcher = System.getProperty("venation.launcher");
+        if (launcher == null) {
+            return startJava(site, "io.venation.cli.VenationMain", arguments);
+        }
+        final List<String> command = new ArrayList<>(List.of(launcher));
+        command.addAll(List.of(arguments));
+        return start(site, String.join(" ", arguments), command);
+    }
+
+    /** Starts a Java program with the class path and the options of this JVM. */
+    Command startJava(final Site site, final String mainClass, final String... arguments) throws IOException {
+        return start(site, String.join(" ", arguments), ChildJvm.command(mainClass, arguments));
+    }
+
+    private Command start(final Site site, final String name, final List<String> command) throws IOException {
+        final List<String> words = new ArrayList<>(List.of(program.toString(), "exec", namespaces[site.ordinal()]));
+        words.addAll(command);
+        final int number = commandCount++;
+        final Path out = folder.resolve(number + ".out");
+        final Path err = folder.resolve(number + ".err");
+        final ProcessBuilder builder =
+                new ProcessBuilder(words).redirectOutput(out.toFile()).redirectError(err.toFile());
+        if (javaOption != null) {
+            builder.environment().merge("JAVA_TOOL_OPTIONS", javaOption, (others, option) -> others + " " + option);
+        }
+        final Process process = builder.start();
+        processes.add(process);
+        return new Command(name, process, out, err);
+    }
+
+    /** Ends all processes at both ends, and the line. */
+    @Override
+    public void close() {
+        processes.forEach(Process::destroy);
+        for (final Process process : processes) {
+            process.onExit().completeOnTimeout(process, 10, TimeUnit.SECONDS).join();
+            process.destroyForcibly().onExit().join();
+        }
+        CloseHelper.quietClose(emulator.getOutputStream()); // ends the emulator
+        emulator.onExit().join();
+    }
+}

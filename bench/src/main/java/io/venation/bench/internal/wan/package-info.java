@@ -1,0 +1,2 @@
+/** Emulates a WAN, and compares transfers over it with TCP: {@code bench link}. */
+package io.venation.bench.internal.wan;
