@@ -2,7 +2,9 @@ package io.venation.bench.internal.handshake;
 
 import io.venation.aeron.ChannelKeys;
 import io.venation.aeron.LatticePlane;
+import io.venation.aeron.PlaneContext;
 import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.measure.Datagrams;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.stream.AeronWays;
 import io.venation.bench.internal.stream.SealedAeronWay;
@@ -92,6 +94,7 @@ public final class BenchHandshakeCommand implements VenationCommand {
         }
         output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());
+        output.line("session: %s", Datagrams.describe(Datagrams.loopbackMtu(new PlaneContext()), "encrypted"));
         output.line("%-34s %8s %8s %14s %14s", "", "p50, ms", "max, ms", "session, GB/s", "min..max");
         Interruption.defer();
         try (ProcessDirectory folder = ProcessDirectory.create(TEMPORARY);

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Compares the kernels with the other libraries that were measured in the same run, and with the goals for them. */
+/** Compares the kernels with the other libraries that were measured in the same run. */
 final class KernelRatios {
     private static final String OFFICIAL = "peer:" + BenchKernelsCommand.OFFICIAL_BLAKE3;
     private static final String FRAME = "@12288";
@@ -23,8 +23,7 @@ final class KernelRatios {
     /** Returns the lines of the table. A library that was not measured is marked as absent. */
     static List<String> table(final List<KernelFigure> figures) {
         final KernelRatios ratios = new KernelRatios(figures);
-        ratios.lines.add(String.format(
-                Locale.ROOT, "%-34s %9s %7s %8s  %s", "kernel", "GB/s", "ratio", "goal", "compared with"));
+        ratios.lines.add(String.format(Locale.ROOT, "%-34s %9s %7s  %s", "kernel", "GB/s", "ratio", "compared with"));
         ratios.blake3();
         ratios.r96();
         ratios.sha3();
@@ -36,15 +35,14 @@ final class KernelRatios {
         final Optional<KernelFigure> batch = kernel("blake3", "native", BATCH);
         final Optional<KernelFigure> avx2 =
                 best("blake3", figure -> figure.isa().equals("avx2"));
-        row(batch, peer("blake3", OFFICIAL + FRAME), 4, OFFICIAL + FRAME);
-        row(batch, peer("blake3", OFFICIAL + "@"), 1.5, OFFICIAL + " at its best");
-        row(kernel("blake3", "native", 1), peer("blake3", OFFICIAL + FRAME), 1.6, OFFICIAL + FRAME);
-        row(avx2, peer("blake3", OFFICIAL + "-avx2" + FRAME), 1.6, OFFICIAL + "-avx2" + FRAME);
-        row(avx2, peer("blake3", OFFICIAL + "-avx2@"), 1.2, OFFICIAL + "-avx2 at its best");
+        row(batch, peer("blake3", OFFICIAL + FRAME), OFFICIAL + FRAME);
+        row(batch, peer("blake3", OFFICIAL + "@"), OFFICIAL + " at its best");
+        row(kernel("blake3", "native", 1), peer("blake3", OFFICIAL + FRAME), OFFICIAL + FRAME);
+        row(avx2, peer("blake3", OFFICIAL + "-avx2" + FRAME), OFFICIAL + "-avx2" + FRAME);
+        row(avx2, peer("blake3", OFFICIAL + "-avx2@"), OFFICIAL + "-avx2 at its best");
         row(
                 kernel("blake3", "vector", BATCH),
                 best("blake3", figure -> BenchKernelsCommand.JAVA_PEERS.contains(figure.mechanism())),
-                20,
                 "the fastest pure-Java library");
     }
 
@@ -54,16 +52,16 @@ final class KernelRatios {
                 figure -> figure.mechanism().startsWith("peer:table")
                         || figure.mechanism().equals("scalar")
                         || figure.isa().equals("portable"));
-        row(kernel("r96", "native", BATCH), table, 3.5, "the best scalar table");
-        row(kernel("r96", "vector", BATCH), table, 1.6, "the best scalar table");
+        row(kernel("r96", "native", BATCH), table, "the best scalar table");
+        row(kernel("r96", "vector", BATCH), table, "the best scalar table");
     }
 
     private void sha3() {
-        row(kernel("sha3", "native", BATCH), peer("sha3", "peer:openssl"), 6, "peer:openssl");
-        row(kernel("sha3", "native", BATCH), peer("sha3", "peer:jdk"), 12, "peer:jdk");
+        row(kernel("sha3", "native", BATCH), peer("sha3", "peer:openssl"), "peer:openssl");
+        row(kernel("sha3", "native", BATCH), peer("sha3", "peer:jdk"), "peer:jdk");
         final String xkcp = "peer:" + BenchKernelsCommand.XKCP_SHA3;
-        row(kernel("sha3", "native", BATCH), peer("sha3", xkcp), 1, xkcp);
-        row(kernel("sha3", "vector", BATCH), peer("sha3", "peer:jdk"), 6, "peer:jdk");
+        row(kernel("sha3", "native", BATCH), peer("sha3", xkcp), xkcp);
+        row(kernel("sha3", "vector", BATCH), peer("sha3", "peer:jdk"), "peer:jdk");
     }
 
     private void seal() {
@@ -74,7 +72,7 @@ final class KernelRatios {
             if (seal.isPresent() && blake3.isPresent() && r96.isPresent()) {
                 final double both =
                         1 / (1 / blake3.get().gbPerS() + 1 / r96.get().gbPerS());
-                line(seal.get(), both, 0.9, "1/(1/BLAKE3 + 1/R96)");
+                line(seal.get(), both, "1/(1/BLAKE3 + 1/R96)");
             }
         }
     }
@@ -100,11 +98,7 @@ final class KernelRatios {
                 .max(Comparator.comparingDouble(KernelFigure::gbPerS));
     }
 
-    private void row(
-            final Optional<KernelFigure> measured,
-            final Optional<KernelFigure> peer,
-            final double goal,
-            final String peerName) {
+    private void row(final Optional<KernelFigure> measured, final Optional<KernelFigure> peer, final String peerName) {
         if (measured.isEmpty()) {
             return;
         }
@@ -113,28 +107,25 @@ final class KernelRatios {
             line(
                     measured.get(),
                     peer.get().gbPerS(),
-                    goal,
                     peerName.equals(name) ? name : peerName + ": " + KernelPlot.label(peer.get()));
         } else {
             lines.add(String.format(
                     Locale.ROOT,
-                    "%-34s %9.3f %7s %8s  %s, absent",
+                    "%-34s %9.3f %7s  %s, absent",
                     name(measured.get()),
                     measured.get().gbPerS(),
                     "-",
-                    "≥ " + goal,
                     peerName));
         }
     }
 
-    private void line(final KernelFigure measured, final double peerGbPerS, final double goal, final String peer) {
+    private void line(final KernelFigure measured, final double peerGbPerS, final String peer) {
         lines.add(String.format(
                 Locale.ROOT,
-                "%-34s %9.3f %7.2f %8s  %s, %.3f GB/s",
+                "%-34s %9.3f %7.2f  %s, %.3f GB/s",
                 name(measured),
                 measured.gbPerS(),
                 measured.gbPerS() / peerGbPerS,
-                "≥ " + goal,
                 peer,
                 peerGbPerS));
     }

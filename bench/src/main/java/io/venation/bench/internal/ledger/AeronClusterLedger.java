@@ -15,6 +15,7 @@ import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
+import io.venation.bench.internal.measure.Datagrams;
 import io.venation.bench.internal.measure.MemberProcesses;
 import io.venation.host.LowPriority;
 import io.venation.nativehash.ProcessDirectory;
@@ -144,7 +145,7 @@ final class AeronClusterLedger implements MeasuredLedger {
                 .aeronDirectoryName(memory.resolve("driver").toString())
                 .threadingMode(ThreadingMode.SHARED)
                 .sharedIdleStrategy(idleStrategy())
-                .mtuLength(8_192)
+                .mtuLength(Datagrams.CLUSTER_MTU)
                 .socketRcvbufLength(windowLength)
                 .initialWindowLength(windowLength)
                 .publicationTermBufferLength(64 << 10)

@@ -1,6 +1,7 @@
 package io.venation.bench.internal.ledger;
 
 import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.measure.Datagrams;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.cli.CutNetwork;
 import io.venation.cli.Interruption;
@@ -107,6 +108,7 @@ public final class BenchCutCommand implements VenationCommand {
         }
         final BenchOutput output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());
+        output.line("Aeron Cluster: %s", Datagrams.describe(Datagrams.CLUSTER_MTU, "encrypted"));
         Interruption.defer();
         try (ProcessDirectory folder = ProcessDirectory.create(directory);
                 CutNetwork network = new CutNetwork(MEMBER_COUNT + 1, 0, UDP_PORTS)) {

@@ -2,6 +2,7 @@ package io.venation.bench.internal.ledger;
 
 import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Check;
+import io.venation.bench.internal.measure.Datagrams;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.Spread;
 import io.venation.bench.internal.store.TreeWork;
@@ -169,6 +170,9 @@ public final class BenchLedgerCommand implements VenationCommand {
         }
         output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());
+        output.line(
+                "Aeron Cluster: %s",
+                Datagrams.describe(Datagrams.CLUSTER_MTU, "encrypted except in peer:aeron-cluster"));
         Interruption.defer();
         LowPriority.lowerCompiler(); // as in `node start`. The members of all ledgers do the same.
         try (ProcessDirectory folder = ProcessDirectory.create(directory);

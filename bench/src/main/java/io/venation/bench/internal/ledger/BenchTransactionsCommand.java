@@ -1,6 +1,7 @@
 package io.venation.bench.internal.ledger;
 
 import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.measure.Datagrams;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.Spread;
 import io.venation.cli.Console;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Spec;
 public final class BenchTransactionsCommand implements VenationCommand {
     private static final int MANY_CLIENTS = 64;
     private static final int FEW_CLIENTS = 16;
-    private static final int ATTEMPT_GOAL = 20;
+    private static final int ATTEMPT_COUNT = 20;
     /** Loads of a round. */
     private static final int LOAD_COUNT = 6;
 
@@ -90,6 +91,7 @@ public final class BenchTransactionsCommand implements VenationCommand {
         final Console console = Console.of(spec);
         final BenchOutput output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());
+        output.line("Aeron Cluster: %s", Datagrams.describe(Datagrams.CLUSTER_MTU, "encrypted"));
         Interruption.defer();
         try (ProcessDirectory folder = ProcessDirectory.create(directory);
                 ReservedPorts ports = new ReservedPorts(0, BankNodes.UDP_COUNT);
@@ -108,7 +110,7 @@ public final class BenchTransactionsCommand implements VenationCommand {
             }
         }
         add("Zipf: transfers in all rounds", attempts.getTotalCount());
-        add("Zipf: within " + ATTEMPT_GOAL + " attempts, %", attempts.getPercentileAtOrBelowValue(ATTEMPT_GOAL));
+        add("Zipf: within " + ATTEMPT_COUNT + " attempts, %", attempts.getPercentileAtOrBelowValue(ATTEMPT_COUNT));
         print(output);
         return 0;
     }

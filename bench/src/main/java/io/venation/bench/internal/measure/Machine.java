@@ -1,6 +1,7 @@
 package io.venation.bench.internal.measure;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.venation.aeron.PlaneContext;
 import io.venation.cli.ChildJvm;
 import io.venation.cli.CommandFailure;
 import io.venation.cli.Interruption;
@@ -88,6 +89,7 @@ public final class Machine {
         facts.put("kernel", host.os());
         facts.put("JDK", host.jdk());
         facts.put("profile", Profile.current().toString());
+        facts.put("udp streams", Datagrams.describeVariants(new PlaneContext()));
         return facts;
     }
 

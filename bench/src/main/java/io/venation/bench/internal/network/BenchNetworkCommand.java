@@ -3,6 +3,7 @@ package io.venation.bench.internal.network;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Check;
+import io.venation.bench.internal.measure.Datagrams;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.MemberProcesses;
 import io.venation.bench.internal.measure.Spread;
@@ -25,6 +26,7 @@ import io.venation.store.MappedFrameStore;
 import io.venation.store.RootedStore;
 import io.venation.store.StoreListener;
 import io.venation.store.StoreOptions;
+import io.venation.tuning.Profile;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -102,6 +104,9 @@ public final class BenchNetworkCommand implements VenationCommand {
         }
         output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());
+        output.line(
+                "snapshot sync and StoreClient: %s",
+                Datagrams.describe(Profile.current().loopbackMtu(), "not encrypted; the nodes use TLS"));
         Interruption.defer();
         try (ProcessDirectory folder = ProcessDirectory.create(directory);
                 ReservedPorts ports = new ReservedPorts(0);

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.LatticePlane;
+import io.venation.aeron.PlaneContext;
 import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Check;
+import io.venation.bench.internal.measure.Datagrams;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.MemberProcesses;
 import io.venation.bench.internal.measure.Spread;
@@ -108,6 +110,9 @@ public final class BenchNodesCommand implements VenationCommand {
         requireAtLeast("--idle", idleSeconds, 0);
         output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());
+        output.line(
+                "raw Aeron: %s",
+                Datagrams.describe(Datagrams.loopbackMtu(new PlaneContext()), "not encrypted; the nodes use TLS"));
         Interruption.defer();
         try (ProcessDirectory directory = ProcessDirectory.create(Path.of(System.getProperty("java.io.tmpdir")));
                 ReservedPorts ports = new ReservedPorts(0);

@@ -2,6 +2,7 @@ package io.venation.bench.internal.stream;
 
 import io.aeron.driver.MediaDriver;
 import io.venation.aeron.LatticePlane;
+import io.venation.bench.internal.measure.Datagrams;
 import io.venation.nativehash.ProcessDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,6 +64,9 @@ abstract class AeronThroughputCommand extends ThroughputCommand {
             final LatticePlane plane,
             final Function<AeronWays, Throughput> ways)
             throws InterruptedException, ExecutionException {
+        if (!channel.equals(AeronWays.IPC)) {
+            output().line("%s", Datagrams.describeVariants(plane.context()));
+        }
         final AeronWays aeron = new AeronWays(plane);
         final Throughput throughput = ways.apply(aeron);
         if (workers == 0) {

@@ -3,6 +3,7 @@ package io.venation.bench.internal.stream;
 import io.venation.aeron.LatticePlane;
 import io.venation.bench.internal.kernel.FrameBatch;
 import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.measure.Datagrams;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.Spread;
 import io.venation.cli.Interruption;
@@ -157,9 +158,10 @@ public final class BenchLatencyCommand implements VenationCommand {
         });
         final double seal = Spread.of(sealMicros).median();
         final double difference = p50.get(PingPong.Variant.SEALED) - p50.get(PingPong.Variant.RAW);
-        output.line(
-                "%s: sealed - raw = %.1f us at p50 (expected: 4 seals + 3 us = %.1f us)",
-                transport, difference, 4 * seal + 3);
+        output.line("%s: sealed - raw = %.1f us at p50; one seal takes %.1f us", transport, difference, seal);
+        if (transport.equals("udp")) {
+            output.line("%s", Datagrams.describe(Datagrams.loopbackMtu(plane.context()), "not encrypted"));
+        }
         if (hdrDirectory != null) {
             write(transport, turns);
         }

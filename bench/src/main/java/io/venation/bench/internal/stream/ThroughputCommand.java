@@ -65,6 +65,10 @@ public abstract class ThroughputCommand implements VenationCommand {
 
     abstract void measure() throws IOException, InterruptedException, ExecutionException;
 
+    final BenchOutput output() {
+        return output;
+    }
+
     /** Measures the variants of one setting, and sealing alone for comparison, and prints the results. */
     final void measure(final String what, final String setting, final Throughput throughput)
             throws InterruptedException, ExecutionException {

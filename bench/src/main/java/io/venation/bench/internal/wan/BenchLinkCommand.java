@@ -1,6 +1,8 @@
 package io.venation.bench.internal.wan;
 
+import io.venation.aeron.ChannelProfile;
 import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.measure.Datagrams;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.Spread;
 import io.venation.cli.CommandFailure;
@@ -195,6 +197,10 @@ public final class BenchLinkCommand implements VenationCommand {
         }
         output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());
+        output.line(
+                "Venation: %s",
+                Datagrams.describe(
+                        ChannelProfile.NETWORK_MTU, "encrypted except with --open or a small socket buffer"));
         Interruption.defer();
         try (ProcessDirectory folder = ProcessDirectory.create(MEMORY)) {
             final LineTransfers transfers = new LineTransfers(folder.path(), megabytes * 1_000_000L);
@@ -283,8 +289,14 @@ public final class BenchLinkCommand implements VenationCommand {
         final double fsyncP50Ms = result.fsyncs().getValueAtPercentile(50) / 1e6;
         final double fsyncP99Ms = result.fsyncs().getValueAtPercentile(99) / 1e6;
         output.line(
-                "  stream of %.1f Mbit/s, parity %d: delay p50 %.1f ms, p99 %.1f ms, after an fsync of p50 %.1f ms, p99 %.1f ms",
-                delayBytesPerSecond / 125e3, parity, p50Ms, p99Ms, fsyncP50Ms, fsyncP99Ms);
+                "  stream of %.1f Mbit/s, parity %d, %s: delay p50 %.1f ms, p99 %.1f ms, after an fsync of p50 %.1f ms, p99 %.1f ms",
+                delayBytesPerSecond / 125e3,
+                parity,
+                isDelayOpen ? "not encrypted" : "encrypted",
+                p50Ms,
+                p99Ms,
+                fsyncP50Ms,
+                fsyncP99Ms);
         final Map<String, Object> row = output.row("link delay", "parity " + parity);
         row.putAll(settings.toMap());
         row.put("stream_mbit_per_s", delayBytesPerSecond / 125e3);

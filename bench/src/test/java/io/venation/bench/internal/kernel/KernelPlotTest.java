@@ -94,12 +94,12 @@ final class KernelPlotTest {
                 figure("sha3", "native", "avx512", 16, 2));
         final String table = String.join("\n", KernelRatios.table(figures));
         for (final String row : List.of(
-                "blake3 native avx512 × 16 6.000 3.00 ≥ 4.0 peer:official-c@12288, 2.000 GB/s",
-                "blake3 native avx512 × 16 6.000 1.50 ≥ 1.5 peer:official-c at its best",
-                "blake3 native avx512 3.000 1.50 ≥ 1.6 peer:official-c@12288",
-                "r96 native avx512 × 16 3.000 2.00 ≥ 3.5 the best scalar table: peer:table-256, 1.500 GB/s",
-                "seal native avx512 × 16 1.800 0.90 ≥ 0.9 1/(1/BLAKE3 + 1/R96), 2.000 GB/s",
-                "sha3 native avx512 × 16 2.000 - ≥ 1.0 peer:xkcp-times8, absent")) {
+                "blake3 native avx512 × 16 6.000 3.00 peer:official-c@12288, 2.000 GB/s",
+                "blake3 native avx512 × 16 6.000 1.50 peer:official-c at its best",
+                "blake3 native avx512 3.000 1.50 peer:official-c@12288",
+                "r96 native avx512 × 16 3.000 2.00 the best scalar table: peer:table-256, 1.500 GB/s",
+                "seal native avx512 × 16 1.800 0.90 1/(1/BLAKE3 + 1/R96), 2.000 GB/s",
+                "sha3 native avx512 × 16 2.000 - peer:xkcp-times8, absent")) {
             assertTrue(table.replaceAll(" +", " ").contains(row), () -> row + " is not in\n" + table);
         }
     }
