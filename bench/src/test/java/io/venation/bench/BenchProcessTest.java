@@ -1,7 +1,7 @@
 package io.venation.bench;
 
-import static io.venation.bench.BenchCommandTest.command;
-import static io.venation.bench.BenchCommandTest.output;
+import static io.venation.bench.BenchRuns.command;
+import static io.venation.bench.BenchRuns.output;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the benchmarks that start other processes. */
+@Tag("slow")
 final class BenchProcessTest {
     @TempDir
     private Path directory;
@@ -73,7 +75,7 @@ final class BenchProcessTest {
 
     /** Interrupts a benchmark when it, or a command that it has started, runs a media driver. */
     @ParameterizedTest
-    @ValueSource(strings = {"ipc", "link --mb 5"})
+    @ValueSource(strings = {"ipc", "link --mb 5 --variants send"})
     void shouldLeaveNothingAfterAnInterruption(final String command) throws Exception {
         final String cause = EmulatedLine.unavailabilityCause();
         assumeTrue(!command.startsWith("link") || cause == null, cause);
@@ -86,7 +88,7 @@ final class BenchProcessTest {
         while (memoryOf(pids).stream().noneMatch(path -> Files.exists(path.resolve("aeron")))) {
             assertTrue(process.isAlive(), () -> "ended too early: " + err);
             process.descendants().map(ProcessHandle::pid).forEach(pids::add);
-            Thread.sleep(10);
+            Thread.sleep(50);
         }
         new ProcessBuilder("kill", "-INT", Long.toString(process.pid())).start().waitFor();
         assertEquals(130, process.waitFor(), Files.readString(err));

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * <p>By default, each test runs only briefly. Set {@code venation.stress.options} for a longer run. A forbidden outcome
  * is always a bug, even if it is rare.
  */
+@Tag("slow")
 final class StressTest {
     private static final String OPTIONS = System.getProperty(
             "venation.stress.options", "-m sanity -f 1 -time 100 -sc false -af NONE -jvmArgs -XX:TieredStopAtLevel=1");

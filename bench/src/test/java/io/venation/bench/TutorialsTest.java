@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,9 +50,19 @@ final class TutorialsTest {
     @TempDir
     private Path home;
 
+    @Test
+    void shouldMeasureAndCompareAsThePageShows() throws IOException, InterruptedException {
+        follow("benchmarks");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"files", "streams", "link", "network", "benchmarks"})
+    @Tag("slow")
+    @ValueSource(strings = {"files", "streams", "link", "network"})
     void shouldPrintWhatThePageShows(final String name) throws IOException, InterruptedException {
+        follow(name);
+    }
+
+    private void follow(final String name) throws IOException, InterruptedException {
         String page = Files.readString(ROOT.resolve("transport-aeron/tutorials/" + name + ".md"));
         assumeTrue(!page.contains("/lib") || Files.exists(LIB), "skipped: only mvn package makes " + LIB);
         for (final Map.Entry<String, String> replacement : REPLACEMENTS.entrySet()) {

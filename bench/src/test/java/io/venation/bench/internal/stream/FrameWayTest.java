@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import net.openhft.chronicle.core.analytics.AnalyticsFacade;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,7 @@ final class FrameWayTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepFewFilesOfAQueueAndNoneAfterwards() throws IOException {
         try (FrameWay frames = new ChronicleQueueWay(directory)) {
             send(frames, 4 * ChronicleQueueWay.FRAMES_PER_FILE);
