@@ -17,6 +17,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -96,10 +98,14 @@ final class SymbolicLinkTextTest {
 
         try (TestLink link = new TestLink(TestLink.Channel.IPC, folder.resolve("target"))) {
             assertNull(link.send(source).failure());
+            final String command = IntStream.range(0, texts.size())
+                    .mapToObj(i -> "link" + i)
+                    .collect(Collectors.joining(" ", "readlink -z ", "\n"));
+            final byte[] output = shell(link.target, command.getBytes(StandardCharsets.US_ASCII));
+            final String[] read = new String(output, StandardCharsets.ISO_8859_1).split("\0");
             for (int i = 0; i < texts.size(); i++) {
-                final byte[] text =
-                        shell(link.target, ("readlink -n link" + i + "\n").getBytes(StandardCharsets.US_ASCII));
-                assertArrayEquals(texts.get(i), text, "seed=" + seed + " i=" + i);
+                assertArrayEquals(
+                        texts.get(i), read[i].getBytes(StandardCharsets.ISO_8859_1), "seed=" + seed + " i=" + i);
             }
             TreeComparison.assertSame(source, link.target, "seed=" + seed);
             // and again over existing links

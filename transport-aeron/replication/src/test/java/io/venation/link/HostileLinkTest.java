@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.MemoryFolder;
+import io.venation.SmallProfile;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.codec.link.BeatEncoder;
 import io.venation.codec.link.BooleanType;
@@ -37,13 +39,17 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
+import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -58,17 +64,21 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs ends of a link that violate the protocol against honest ones, which must continue with honest peers. */
 @Timeout(120)
+@SmallProfile
 final class HostileLinkTest {
     private static final int SEGMENT_FRAMES = 16;
     private static final int FRAME_COUNT = 20;
     private static final UUID STREAM = new UUID(1, 2);
 
-    @TempDir
+    @TempDir(factory = MemoryFolder.class)
     private Path folder;
 
     private final FrameKernels kernels = Kernels.select();
     private final SessionEndpoint endpoint = SessionEndpoint.ipc();
     private final List<String> log = new ArrayList<>();
+    /** How far the clock of the sessions is ahead. */
+    private final AtomicLong aheadNs = new AtomicLong();
+
     private EmbeddedDriver driver;
     private Path origin;
 
@@ -97,7 +107,8 @@ final class HostileLinkTest {
     }
 
     private SessionContext context() {
-        return SessionContext.of(driver.aeron(), kernels);
+        return new SessionContext(
+                driver.aeron(), kernels, () -> System.nanoTime() + aheadNs.get(), new SecureRandom(), null, false);
     }
 
     private LinkSource source() throws IOException {
@@ -236,8 +247,9 @@ final class HostileLinkTest {
                 LinkSink sink = sink("copy", false)) {
             Turns.until(() -> source.control().peer("honest").durable() == FRAME_COUNT, source, sink);
             IoUtil.delete(folder.resolve(deleted).toFile(), false);
+            final Agent time = Turns.of(() -> aheadNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(20)));
             final AgentTerminationException ended =
-                    assertThrows(AgentTerminationException.class, () -> Turns.until(() -> false, source, sink));
+                    assertThrows(AgentTerminationException.class, () -> Turns.until(() -> false, source, sink, time));
             assertTrue(ended.getMessage().contains(deleted + ": was deleted or replaced"), ended.getMessage());
         }
     }

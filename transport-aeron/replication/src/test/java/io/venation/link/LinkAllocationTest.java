@@ -3,6 +3,7 @@ package io.venation.link;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.sun.management.ThreadMXBean;
+import io.venation.MemoryFolder;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.FreePort;
 import io.venation.hashing.FrameKernels;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,12 +32,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class LinkAllocationTest {
     private static final int FRAMES_PER_ROUND = 400;
     private static final int ROUND_LIMIT = 60;
+    private static final long PAUSE_NS = 20_000;
 
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private final FrameKernels kernels = Kernels.select();
     private final UnsafeBuffer payload = new UnsafeBuffer(new byte[1_000]);
 
-    @TempDir
+    @TempDir(factory = MemoryFolder.class)
     private Path folder;
 
     private Path directory;
@@ -104,8 +107,9 @@ final class LinkAllocationTest {
                     final long sequence = writer.offer(payload, 0, payload.capacity());
                     writer.commit().doWork();
                     while (i % 10 == 0 && writer.acknowledged() <= sequence) {
-                        source.doWork();
-                        sink.doWork();
+                        if (source.doWork() + sink.doWork() == 0) {
+                            LockSupport.parkNanos(PAUSE_NS);
+                        }
                     }
                 }
                 allocated = threads.getCurrentThreadAllocatedBytes() - before;

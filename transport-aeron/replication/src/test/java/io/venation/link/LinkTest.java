@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.SmallDisk;
+import io.venation.SmallProfile;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.FreePort;
 import io.venation.frame.SealedFrameLayout;
@@ -50,6 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the source and the sinks of a stream on the thread of the test. */
 @Timeout(120)
+@SmallProfile
 final class LinkTest {
     private static final int SEGMENT_FRAMES = 16;
     private static final long LENGTH_OFFSET =

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
+import io.venation.SmallProfile;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.codec.peer.BooleanType;
 import io.venation.codec.peer.ChangeKind;
@@ -60,8 +61,13 @@ import org.junit.jupiter.api.Timeout;
 
 /** Checks that a hostile server can do nothing to its peer but end the session. */
 @Timeout(120)
+@SmallProfile
 class FalseStoreTest {
     private static final int COUNT = 100;
+    /** The window holds all frames, because the peer cannot read while the store sends. */
+    private static final String FRAME_CHANNEL =
+            SessionEndpoint.ipc().frameChannel().replaceAll("term-length=\\w+", "term-length=4m");
+
     private static final UUID STORE = new UUID(1, 2);
 
     private final FrameKernels kernels = Kernels.select();
@@ -147,8 +153,7 @@ class FalseStoreTest {
                         driver.aeron()
                                 .addExclusivePublication(SessionEndpoint.ipc().controlChannel(), hello.replyStreamId()),
                         kernels);
-                frames = driver.aeron()
-                        .addExclusivePublication(SessionEndpoint.ipc().frameChannel(), hello.framesStreamId());
+                frames = driver.aeron().addExclusivePublication(FRAME_CHANNEL, hello.framesStreamId());
                 until(() -> reply.isConnected() && frames.isConnected());
                 reply.begin(new OpenReplyEncoder())
                         .sessionId(hello.sessionId())

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.MemoryFolder;
+import io.venation.SmallProfile;
 import io.venation.graph.ReachableFrames;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
@@ -45,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows a store over UDP. The follower must reach the same state, even if either end is interrupted. */
 @Timeout(120)
+@SmallProfile
 class PeerFollowTest {
     private static final long SEED = Long.getLong("venation.store.seed", 768);
     private static final int PEER_LIMIT = 2;
@@ -52,7 +55,7 @@ class PeerFollowTest {
     /** Requests missing frames again, and saves its position, at every turn. */
     private static final FollowOptions MIRROR = new FollowOptions(LogLimit.DURABLE, true, 0);
 
-    @TempDir
+    @TempDir(factory = MemoryFolder.class)
     private Path folder;
 
     private final Arena arena = Arena.ofShared();

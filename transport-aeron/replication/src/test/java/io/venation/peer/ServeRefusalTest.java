@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.MemoryFolder;
+import io.venation.SmallProfile;
 import io.venation.codec.peer.ChangeLimit;
 import io.venation.codec.peer.FramesReplyEncoder;
 import io.venation.codec.peer.FramesRequestEncoder;
@@ -51,7 +53,7 @@ class ServeRefusalTest {
     /** Requests for 24 MB, with terms of 16 MiB. */
     private static final int QUESTIONS_ABOVE_THE_WINDOW = 30;
 
-    @TempDir
+    @TempDir(factory = MemoryFolder.class)
     private Path folder;
 
     private TestServe serve;
@@ -78,6 +80,7 @@ class ServeRefusalTest {
     }
 
     @Test
+    @SmallProfile
     void shouldRefuseHellosThatAreNone() throws Exception {
         try (PeerForger peer = new PeerForger(serve)) {
             assertEquals(
@@ -105,6 +108,7 @@ class ServeRefusalTest {
     }
 
     @Test
+    @SmallProfile
     void shouldRefuseQuestionsThatBreakARule() throws Exception {
         for (final int length : List.of(0, 31, 33, 65 * 32)) {
             try (PeerForger peer = new PeerForger(serve)) {
@@ -136,6 +140,7 @@ class ServeRefusalTest {
     }
 
     @Test
+    @SmallProfile
     void shouldRefuseReconciliationsThatAreNone() throws Exception {
         final byte[] part = new byte[PeerProtocol.PART_LIMIT + 1];
         try (PeerForger peer = new PeerForger(serve)) {
@@ -188,6 +193,7 @@ class ServeRefusalTest {
     }
 
     @Test
+    @SmallProfile
     void shouldRefuseQuestionsForALogThatThereIsNot() throws Exception {
         final UUID id;
         try (StoreReader reader = new StoreReader(folder, serve.kernels, VerifyPolicy.NEVER)) {
@@ -234,6 +240,7 @@ class ServeRefusalTest {
 
     /** The length of the digests is wrong, but the running digest of the message is correct. */
     @Test
+    @SmallProfile
     void shouldBelieveNoLength() throws Exception {
         for (final int length : List.of(64, 2_048, 8_192, Integer.MAX_VALUE, -1)) {
             try (PeerForger peer = new PeerForger(serve)) {
@@ -247,6 +254,7 @@ class ServeRefusalTest {
     }
 
     @Test
+    @SmallProfile
     void shouldOutliveWhateverIsSent() throws Exception {
         for (long seed = 0; seed < 60; seed++) {
             final SplittableRandom random = new SplittableRandom(seed);

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.MemoryFolder;
+import io.venation.SmallProfile;
 import io.venation.aeron.FreePort;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
@@ -53,7 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoreClientTest {
     private static final int LIMIT = 4;
 
-    @TempDir
+    @TempDir(factory = MemoryFolder.class)
     private Path folder;
 
     private static void waitFor(final BooleanSupplier condition) throws InterruptedException {
@@ -383,6 +385,7 @@ class StoreClientTest {
     }
 
     @Test
+    @SmallProfile
     void shouldFreeItsPlaceWhenItLeaves() throws Exception {
         TestServe.fill(folder, 10, 100);
         try (TestServe serve = new TestServe(TestLink.Channel.UDP_62400, folder, 1)) {

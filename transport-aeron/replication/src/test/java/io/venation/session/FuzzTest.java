@@ -3,6 +3,7 @@ package io.venation.session;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.MemoryFolder;
 import io.venation.TestJvm;
 import io.venation.link.HostileSigner;
 import io.venation.security.HostileInput;
@@ -29,7 +30,7 @@ public final class FuzzTest {
     private static final Path CORPUS =
             Path.of(System.getProperty("venation.root"), "transport-aeron/replication/src/test/corpus");
 
-    @TempDir
+    @TempDir(factory = MemoryFolder.class)
     private Path folder;
 
     /** A decoder. Its inputs are in a directory with its name. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.Image;
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.venation.SmallProfile;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.FreePort;
 import io.venation.aeron.LineOptions;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows the terms of senders that vanish and leave unread data. For the server, a cut line equals a killed process. */
+@SmallProfile
 final class KilledSenderTest {
     private static final Protocol PROTOCOL = new Protocol(
             PositionRequestEncoder.SCHEMA_ID, 1, 1, Protocol.Frames.TO_SERVER, "client", "server", "serve");

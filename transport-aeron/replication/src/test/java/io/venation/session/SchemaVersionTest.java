@@ -14,7 +14,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
@@ -78,7 +80,9 @@ class SchemaVersionTest {
                         false,
                         output)
                 .generate();
-        return CompilerUtil.compileInMemory("newer." + name, output.getSources())
+        final Map<String, CharSequence> sources = new HashMap<>(output.getSources());
+        sources.keySet().removeIf(type -> !type.matches("newer[.](FileBegin|MessageHeader|MetaAttribute).*"));
+        return CompilerUtil.compileInMemory("newer." + name, sources)
                 .getConstructor()
                 .newInstance();
     }

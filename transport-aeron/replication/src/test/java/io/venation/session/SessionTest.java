@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.driver.ThreadingMode;
+import io.venation.SmallProfile;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.FreePort;
 import io.venation.aeron.LineOptions;
@@ -171,6 +172,7 @@ class SessionTest {
     }
 
     @Test
+    @SmallProfile
     void shouldUseTheHighestCommonVersion() throws Exception {
         serve(ReceiveLimits.ofProperties(), SessionEndpoint.ipc(), 9);
         for (final int[] versions : new int[][] {{1, 2, 2}, {3, 3, 3}, {1, 9, 4}, {4, 5, 4}}) {
@@ -185,6 +187,7 @@ class SessionTest {
     }
 
     @Test
+    @SmallProfile
     void shouldNameBothVersionsAtBothEndsIfThereIsNoCommonOne() throws Exception {
         serve(ReceiveLimits.ofProperties(), SessionEndpoint.ipc(), 9);
         for (final int[] versions : new int[][] {{1, 1}, {5, 7}}) {
@@ -204,6 +207,7 @@ class SessionTest {
     }
 
     @Test
+    @SmallProfile
     void shouldRefuseSessionsAboveTheLimit() throws Exception {
         serve(ReceiveLimits.ofProperties(), SessionEndpoint.ipc(), 1);
         final Recorder first = open(SessionEndpoint.ipc(), 2, 2);
@@ -229,6 +233,7 @@ class SessionTest {
     }
 
     @Test
+    @SmallProfile
     void shouldFailIfThePeerClosesTheSessionBeforeItsEnd() throws Exception {
         serve(ReceiveLimits.ofProperties(), SessionEndpoint.ipc(), 9);
         for (final boolean isClosedByServer : new boolean[] {false, true}) {
@@ -260,6 +265,7 @@ class SessionTest {
     }
 
     @Test
+    @SmallProfile
     void shouldReportAnErrorOfAHandlerToBothEnds() throws Exception {
         serve(ReceiveLimits.ofProperties(), SessionEndpoint.ipc(), 9);
         for (final Throwable error : List.of(

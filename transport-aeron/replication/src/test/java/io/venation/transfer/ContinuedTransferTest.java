@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.SmallProfile;
 import io.venation.store.MappedFrameStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Interrupts transfers whose sender waits for the receiver, and tests how long a receiver waits for a silent sender. */
+@SmallProfile
 final class ContinuedTransferTest {
     private static final int FILE_COUNT = 8;
     private static final int FILE_LENGTH = 100_000;

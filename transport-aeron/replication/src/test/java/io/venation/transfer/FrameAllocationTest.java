@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import io.venation.MemoryFolder;
 import io.venation.store.MappedFrameStore;
 import io.venation.store.StoreOptions;
 import java.lang.management.ManagementFactory;
@@ -27,7 +28,7 @@ final class FrameAllocationTest {
      */
     private static final long GATHERED_BYTES = 48;
 
-    @TempDir
+    @TempDir(factory = MemoryFolder.class)
     private Path folder;
 
     @ParameterizedTest

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.Header;
+import io.venation.MemoryFolder;
+import io.venation.SmallProfile;
 import io.venation.aeron.FreePort;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.codec.session.OpenRequestDecoder;
@@ -46,6 +48,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Flips one bit in transit. The test subscribes to the same streams, so its images map the same log buffers. It changes
  * a bit after the sender has committed and before the receiver polls.
  */
+@SmallProfile
 final class InFlightCorruptionTest {
     private static final int FRAME = 12_288;
     private static final int SEALED = 12_448;
@@ -53,7 +56,7 @@ final class InFlightCorruptionTest {
 
     private static final int OPEN_REQUEST = OpenRequestDecoder.SCHEMA_ID << 16 | OpenRequestDecoder.TEMPLATE_ID;
 
-    @TempDir
+    @TempDir(factory = MemoryFolder.class)
     private Path folder;
 
     private int sessionCount;

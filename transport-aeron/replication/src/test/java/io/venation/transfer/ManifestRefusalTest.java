@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.MemoryFolder;
+import io.venation.SmallProfile;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.FailureEncoder;
 import io.venation.codec.transfer.DirectoryBeginEncoder;
@@ -28,8 +30,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a hostile sender can write nothing outside the target, leaves no files there and gets the reason. */
+@SmallProfile
 final class ManifestRefusalTest {
-    @TempDir
+    @TempDir(factory = MemoryFolder.class)
     private Path folder;
 
     private Path target;

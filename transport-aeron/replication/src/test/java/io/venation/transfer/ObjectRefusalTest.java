@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.MemoryFolder;
+import io.venation.SmallProfile;
 import io.venation.file.FileTreeImporter;
 import io.venation.frame.OffHeap;
 import io.venation.hashing.FrameKernels;
@@ -29,13 +31,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a receiver rejects invalid objects, reports the reason and pins nothing. */
+@SmallProfile
 final class ObjectRefusalTest {
     private static final int FRAME = FrameKernels.FRAME_LENGTH;
     private static final Digest NOWHERE = new Digest(1, 2, 3, 4);
 
     private final MemoryFrameStore frames = new MemoryFrameStore(Kernels.select(), TestLink.SUITE.digestAlgorithm());
 
-    @TempDir
+    @TempDir(factory = MemoryFolder.class)
     private Path folder;
 
     private MappedFrameStore store;

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.MemoryFolder;
+import io.venation.SmallProfile;
 import io.venation.file.FileTreeImporter;
 import io.venation.frame.OffHeap;
 import io.venation.hashing.DigestAlgorithm;
@@ -51,7 +53,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sends files, file trees and stored objects to a receiver with a store. */
 final class ObjectTransferTest {
-    @TempDir
+    @TempDir(factory = MemoryFolder.class)
     private Path folder;
 
     private Path source;
@@ -107,6 +109,7 @@ final class ObjectTransferTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_12448", "UDP_1440"})
+    @SmallProfile
     void shouldKeepTreesAndSendNothingTwice(final TestLink.Channel channel) throws Exception {
         final long seed = 201;
         new TestTree(seed).grow(source);
@@ -189,6 +192,7 @@ final class ObjectTransferTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
+    @SmallProfile
     void shouldSendOnlyTheRestAfterAnInterruption(final TestLink.Channel channel) throws Exception {
         final long seed = 205;
         final SplittableRandom random = new SplittableRandom(seed);
@@ -237,6 +241,7 @@ final class ObjectTransferTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400"})
+    @SmallProfile
     void shouldTakeSendersAtOnce(final TestLink.Channel channel) throws Exception {
         final long seed = 206;
         try (TestLink link = link(channel)) {

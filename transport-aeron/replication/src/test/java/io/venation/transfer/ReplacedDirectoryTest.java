@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.SmallProfile;
 import io.venation.file.FileTreeException;
 import io.venation.file.FileTreeImporter;
 import io.venation.file.FileTreeRestorer;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Another process replaces a directory with a symbolic link. Nothing behind the link may be written, changed or read.
  */
+@SmallProfile
 final class ReplacedDirectoryTest {
     private static final int LENGTH = 100_000;
     private static final FileTime LONG_AGO = FileTime.fromMillis(1_000_000_000_000L);

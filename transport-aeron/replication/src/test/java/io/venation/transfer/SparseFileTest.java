@@ -4,11 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.MemoryFolder;
+import io.venation.SmallProfile;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +29,7 @@ final class SparseFileTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
+    @SmallProfile
     void shouldKeepHolesWhereverTheyAre(final TestLink.Channel channel) throws Exception {
         final long seed = 13;
         final SplittableRandom random = new SplittableRandom(seed);
@@ -48,12 +54,9 @@ final class SparseFileTest {
         try (TestLink link = new TestLink(channel, folder.resolve("target"))) {
             assertNull(link.send(source).failure());
             TreeComparison.assertSame(source, link.target, "seed=" + seed);
-            for (int i = 0; i < 60; i++) {
-                assertEquals(
-                        blocks(source.resolve("file" + i)),
-                        blocks(link.target.resolve("file" + i)),
-                        "seed=" + seed + " i=" + i);
-            }
+            final List<String> names =
+                    IntStream.range(0, 60).mapToObj(i -> "file" + i).toList();
+            assertEquals(blocks(source, names), blocks(link.target, names), "seed=" + seed);
             assertEquals(0, blocks(link.target.resolve("all-hole")));
         }
     }
@@ -72,8 +75,9 @@ final class SparseFileTest {
     @Tag("large")
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400"})
-    void shouldCarrySixGibibytesOfMostlyNothing(final TestLink.Channel channel) throws Exception {
-        final Path source = Files.createDirectory(folder.resolve("source"));
+    void shouldCarrySixGibibytesOfMostlyNothing(
+            final TestLink.Channel channel, @TempDir(factory = MemoryFolder.class) final Path memory) throws Exception {
+        final Path source = Files.createDirectory(memory.resolve("source"));
         final long length = 6L << 30;
         final long[] marks = {0, 12_287, (1L << 31) - 1, 1L << 31, (1L << 32) - 1, 1L << 32, 5_000_000_000L, length - 1
         };
@@ -84,17 +88,9 @@ final class SparseFileTest {
                 file.write(0x5a);
             }
         }
-        try (TestLink link = new TestLink(channel, folder.resolve("target"), true);
+        try (TestLink link = new TestLink(channel, memory.resolve("target"), true);
                 SendAgent sender = link.sender(source)) {
-            final long startNs = System.nanoTime();
-            while (sender.summary() == null) {
-                final int work = sender.doWork() + link.receiver.doWork();
-                if (work == 0) {
-                    Thread.onSpinWait();
-                }
-                assertTrue(System.nanoTime() - startNs < 600_000_000_000L, "ten minutes");
-            }
-            assertNull(sender.summary().failure());
+            assertNull(link.finish(sender).failure());
             final Path copy = link.target.resolve("file");
             assertEquals(length, Files.size(copy));
             assertTrue(blocks(copy) <= blocks(source.resolve("file")), blocks(copy) + " blocks");
@@ -107,17 +103,26 @@ final class SparseFileTest {
         }
     }
 
-    /**
-     * Returns the number of allocated blocks. The method calls fsync first, because the file system can allocate blocks
-     * late.
-     */
     private static long blocks(final Path file) throws Exception {
-        try (RandomAccessFile access = new RandomAccessFile(file.toFile(), "r")) {
-            access.getFD().sync();
+        return blocks(file.getParent(), List.of(file.getFileName().toString())).getFirst();
+    }
+
+    /**
+     * Returns the number of allocated blocks of each file. The method calls fsync first, because the file system can
+     * allocate blocks late.
+     */
+    private static List<Long> blocks(final Path directory, final List<String> names) throws Exception {
+        final List<String> command = new ArrayList<>(List.of("stat", "-c", "%b"));
+        for (final String name : names) {
+            final Path file = directory.resolve(name);
+            try (RandomAccessFile access = new RandomAccessFile(file.toFile(), "r")) {
+                access.getFD().sync();
+            }
+            command.add(file.toString());
         }
-        final Process stat = new ProcessBuilder("stat", "-c", "%b", file.toString()).start();
-        final String text = new String(stat.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
+        final Process stat = new ProcessBuilder(command).start();
+        final String text = new String(stat.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
         assertEquals(0, stat.waitFor());
-        return Long.parseLong(text);
+        return text.lines().map(Long::valueOf).toList();
     }
 }

@@ -3,6 +3,7 @@ package io.venation.transfer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.venation.SmallProfile;
 import io.venation.file.FileTreeScan;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ final class TreeRoundTripTest {
 
     @ParameterizedTest
     @EnumSource
+    @SmallProfile
     void shouldCarryGeneratedTrees(final TestLink.Channel channel) throws Exception {
         try (TestLink link = new TestLink(channel, folder.resolve("target"))) {
             for (long seed = 1; seed <= 4; seed++) {
@@ -47,6 +49,7 @@ final class TreeRoundTripTest {
 
     @ParameterizedTest
     @EnumSource
+    @SmallProfile
     void shouldCarryEverySizeAroundFramesAndBatches(final TestLink.Channel channel) throws Exception {
         final long seed = 77;
         final TestTree tree = new TestTree(seed);
@@ -76,6 +79,7 @@ final class TreeRoundTripTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_1440"})
+    @SmallProfile
     void shouldCarryADeepTree(final TestLink.Channel channel) throws Exception {
         final Path source = folder.resolve("source");
         Path deepest = source;
@@ -92,6 +96,7 @@ final class TreeRoundTripTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400"})
+    @SmallProfile
     void shouldReplaceWhatIsThereAndLeaveTheRest(final TestLink.Channel channel) throws Exception {
         final Path source = folder.resolve("source");
         new TestTree(5).grow(source);

@@ -121,7 +121,7 @@ final class DoomedProcess {
         }
         say(point);
         while (true) {
-            subscription.poll(reader, limit);
+            Turns.rapidlyUntil(() -> subscription.poll(reader, limit) > 0);
             progress.putLongRelease(0, reader.count);
         }
     }

@@ -126,7 +126,7 @@ final class EncryptedChannelTest {
     private EmbeddedDriver launch(final DatagramKeys keys) throws IOException {
         final EmbeddedDriver driver = EmbeddedDriver.launch(
                 ThreadingMode.SHARED,
-                Profile.Idle.BACKOFF,
+                Profile.Idle.SLEEP,
                 errors::add,
                 ReceiveLimits.ofProperties(),
                 LineOptions.ofProperties(),
@@ -333,7 +333,7 @@ final class EncryptedChannelTest {
         final UnsafeBuffer message = new UnsafeBuffer(new byte[1_400]);
         final FragmentHandler handler =
                 (buffer, offset, length, header) -> assertEquals(counts[1]++, buffer.getLong(offset));
-        Turns.until(() -> {
+        Turns.rapidlyUntil(() -> {
             stream.line.carry();
             final boolean isDone = keyIndex[0] >= 4 && keyIndex[1] >= 4 && counts[0] > 1_000;
             message.putLong(0, counts[0]);

@@ -10,6 +10,7 @@ import io.aeron.ExclusivePublication;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.aeron.logbuffer.FrameDescriptor;
+import io.venation.SmallProfile;
 import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.Kernels;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that each message on a stream is delivered or rejected exactly once and never blocks the following ones. */
+@SmallProfile
 final class FrameSubscriptionTest {
     /** Eight fragments of 1,440 and the last of 1,216. */
     private static final int FRAGMENTED_LENGTH = 8 * 1_440 + 1_216;

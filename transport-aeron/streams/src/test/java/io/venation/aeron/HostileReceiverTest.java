@@ -92,7 +92,7 @@ final class HostileReceiverTest {
         void send(final int count) throws Exception {
             final long expected = receivedCount + count;
             final int[] left = {count};
-            Turns.until(() -> {
+            Turns.rapidlyUntil(() -> {
                 carry();
                 if (left[0] > 0 && publication.offer(message) > 0) {
                     left[0]--;

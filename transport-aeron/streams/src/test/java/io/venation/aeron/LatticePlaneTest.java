@@ -364,7 +364,7 @@ final class LatticePlaneTest {
 
     @Test
     void shouldSayWhereNoDriverRuns() throws Exception {
-        final Process process = new ProcessBuilder(TestJvm.java(
+        final Process process = new ProcessBuilder(TestJvm.shortLived(
                         "-Daeron.driver.timeout=10", // Aeron reads this property only once in a process
                         DoomedProcess.class.getName(),
                         folder.resolve("nobody").toString(),

@@ -80,7 +80,7 @@ final class LossyLineTest {
                     line.carry();
                     return publication.isConnected();
                 });
-                Turns.until(() -> {
+                Turns.rapidlyUntil(() -> {
                     line.carry();
                     value.putLong(0, count[1]);
                     if (count[1] < FRAME_COUNT && publication.offer(value, 0, Long.BYTES) > 0) {
@@ -117,7 +117,7 @@ final class LossyLineTest {
                 assertArrayEquals(sent.remove(), message, "seed=" + SEED);
                 counts[1]++;
             });
-            Turns.until(() -> {
+            Turns.rapidlyUntil(() -> {
                 line.carry();
                 final byte[] message = new byte[random.nextInt(random.nextInt(10) == 0 ? 4_000 : 100)];
                 Arrays.fill(

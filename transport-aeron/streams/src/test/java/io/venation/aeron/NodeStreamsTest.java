@@ -77,7 +77,7 @@ final class NodeStreamsTest {
     private void exchange(final ExclusivePublication publication, final Subscription subscription) throws Exception {
         final UnsafeBuffer message = new UnsafeBuffer(new byte[MESSAGE_LENGTH]);
         final long end = sentCount + MESSAGE_COUNT;
-        Turns.until(() -> {
+        Turns.rapidlyUntil(() -> {
             message.putLong(0, sentCount);
             if (sentCount < end && publication.offer(message) > 0) {
                 sentCount++;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.driver.MediaDriver;
+import io.venation.MemoryFolder;
 import io.venation.TestJvm;
 import io.venation.aeron.DoomedProcess.Point;
 import io.venation.transfer.Turns;
@@ -43,7 +44,7 @@ final class ProcessDeathTest {
     /** More frames than the window and the verified runs can contain. */
     private static final int FRAMES_AFTERWARDS = 100;
 
-    @TempDir
+    @TempDir(factory = MemoryFolder.class)
     private Path folder;
 
     private final List<Doomed> all = new ArrayList<>();
@@ -70,9 +71,7 @@ final class ProcessDeathTest {
             subscription = plane.addSubscription(channel, streamId);
             final Path file = folder.resolve("progress-" + streamId);
             progress = new UnsafeBuffer(IoUtil.mapNewFile(file.toFile(), DoomedProcess.PROGRESS_LENGTH));
-            process = new ProcessBuilder(TestJvm.java(
-                            "-XX:TieredStopAtLevel=1",
-                            "-Xmx64m",
+            process = new ProcessBuilder(TestJvm.shortLived(
                             DoomedProcess.class.getName(),
                             driver.aeronDirectoryName(),
                             channel,
@@ -326,7 +325,7 @@ final class ProcessDeathTest {
         await(Doomed::isAtPoint);
         all.forEach(doomed -> doomed.dieIn(random.nextLong(LONGEST_LIFE_NS)));
         final List<Doomed> alive = new ArrayList<>(all);
-        Turns.until(() -> {
+        Turns.rapidlyUntil(() -> {
             holds(doomed -> true);
             alive.removeIf(doomed -> {
                 final boolean isDue = doomed.isDue();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
+import io.venation.MemoryFolder;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Suite;
 import io.venation.seal.FrameSealer;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * only the first, so that session stays until the subscriber leaves.
  */
 final class PublisherDeathTest {
-    @TempDir
+    @TempDir(factory = MemoryFolder.class)
     private Path folder;
 
     private final Recorder recorder = new Recorder();

@@ -22,6 +22,7 @@ final class SoakProcess {
 
     private static final int LIMIT = 64;
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long IDLE_NS = TimeUnit.MICROSECONDS.toNanos(200);
 
     private SoakProcess() {}
 
@@ -107,14 +108,14 @@ final class SoakProcess {
             while (reader.count < frameCount) {
                 if (isSlow && sender.isAlive()) {
                     if (publication.counters().backPressured() == pushedBack) {
-                        Thread.onSpinWait();
+                        LockSupport.parkNanos(IDLE_NS);
                         continue;
                     }
                     pushedBack = publication.counters().backPressured();
                     LockSupport.parkNanos(REST_NS);
                 }
                 if (subscription.poll(reader, isSlow ? SLOW_LIMIT : LIMIT) == 0) {
-                    Thread.yield();
+                    LockSupport.parkNanos(IDLE_NS);
                 }
                 if (reader.count >= (taken + 1) * frameCount / SAMPLE_COUNT) {
                     taken++;
@@ -133,7 +134,7 @@ final class SoakProcess {
         source.setMemory(0, LatticeFrame.LENGTH, (byte) 0x5A);
         for (long sent = 0; sent < frameCount; ) {
             if (publication.tryClaim(batch, (int) Math.min(FrameBatch.LIMIT, frameCount - sent)) < 0) {
-                Thread.yield();
+                LockSupport.parkNanos(IDLE_NS);
                 continue;
             }
             for (int i = 0; i < batch.count(); i++) {

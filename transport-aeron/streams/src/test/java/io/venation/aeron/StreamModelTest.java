@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
+import io.venation.SmallProfile;
 import io.venation.transfer.Turns;
 import java.lang.foreign.ValueLayout;
 import java.util.ArrayDeque;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Compares random interleavings of claims, batches, aborts, offers, expired deadlines, corrupted bytes, term rotations
  * and all ways to poll with a model. Handlers throw, abort and break. The model is a queue of the expected events.
  */
+@SmallProfile
 final class StreamModelTest {
     private static final int SEED_COUNT = 24;
     private static final int STEP_COUNT = 400;

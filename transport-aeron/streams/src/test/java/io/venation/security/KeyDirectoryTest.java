@@ -177,7 +177,7 @@ class KeyDirectoryTest {
         final NodeId id = keys.key().id();
         final List<String> command =
                 new ArrayList<>(List.of("sh", "-c", "trap '' XFSZ; ulimit -f 0; exec \"$@\"", "sh"));
-        command.addAll(TestJvm.java("-XX:-UsePerfData", Rotation.class.getName(), path.toString()));
+        command.addAll(TestJvm.shortLived("-XX:-UsePerfData", Rotation.class.getName(), path.toString()));
         final Process process =
                 new ProcessBuilder(command).redirectErrorStream(true).start();
         final String output = new String(process.getInputStream().readAllBytes());
@@ -190,7 +190,7 @@ class KeyDirectoryTest {
     @Test
     void shouldHaveAKeyAfterAKillAtAnyMoment() throws Exception {
         for (int i = 0; i < 3; i++) {
-            final Process process = new ProcessBuilder(TestJvm.java(Rotation.class.getName(), path.toString()))
+            final Process process = new ProcessBuilder(TestJvm.shortLived(Rotation.class.getName(), path.toString()))
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             for (int rotation = 0; rotation <= i; rotation++) {
@@ -221,9 +221,10 @@ class KeyDirectoryTest {
     void shouldLoseNoChangeOfSeveralProcesses() throws Exception {
         final List<Process> processes = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
-            processes.add(new ProcessBuilder(TestJvm.java(Trust.class.getName(), path.toString(), "process" + i + "-"))
-                    .inheritIO()
-                    .start());
+            processes.add(
+                    new ProcessBuilder(TestJvm.shortLived(Trust.class.getName(), path.toString(), "process" + i + "-"))
+                            .inheritIO()
+                            .start());
         }
         Trust.main(new String[] {path.toString(), "test-"});
         for (final Process process : processes) {
