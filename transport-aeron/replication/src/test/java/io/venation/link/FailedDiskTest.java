@@ -22,12 +22,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writes a stream to a block device that fails. */
 @Timeout(120)
+@Tag("slow")
 final class FailedDiskTest {
     private static final int DURABLE_COUNT = 10;
     private static final int WRITTEN_COUNT = 15;

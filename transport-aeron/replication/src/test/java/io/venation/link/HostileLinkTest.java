@@ -55,6 +55,7 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -210,6 +211,7 @@ final class HostileLinkTest {
 
     @ParameterizedTest
     @MethodSource("messagesOfSinks")
+    @Tag("slow")
     void shouldEndTheSessionOfAHostileSink(final List<Consumer<Session>> messages) throws Exception {
         try (LinkSource source = source();
                 LinkSink honest = sink("copy", false)) {
@@ -242,6 +244,7 @@ final class HostileLinkTest {
     /** Otherwise the process would go on with deleted files. */
     @ParameterizedTest
     @ValueSource(strings = {"origin", "copy"})
+    @Tag("slow")
     void shouldEndIfItsJournalIsDeleted(final String deleted) throws Exception {
         try (LinkSource source = source();
                 LinkSink sink = sink("copy", false)) {
@@ -283,6 +286,7 @@ final class HostileLinkTest {
 
     /** The session ends at the damaged frame, before the sink has forced those before it. */
     @Test
+    @Tag("slow")
     void shouldCountOnlyFramesThatTheSinkHasOnDisk() throws Exception {
         try (FileChannel file =
                 FileChannel.open(origin.resolve("frames-%016d".formatted(0)), StandardOpenOption.WRITE)) {
@@ -332,6 +336,7 @@ final class HostileLinkTest {
 
     @ParameterizedTest
     @MethodSource("messagesOfSources")
+    @Tag("slow")
     void shouldCopyAnHonestSourceAfterAHostileOne(final List<Consumer<Session>> messages) throws Exception {
         try (LinkSink sink = sink("copy", true)) {
             meet(sink, messages);

@@ -22,6 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,6 +86,7 @@ final class LinkAllocationTest {
 
     /** The source reads the frames, and the sink verifies, writes, forces and reports them. */
     @Test
+    @Tag("slow")
     void shouldAllocateNothingForACopiedFrame() throws Exception {
         final int port = FreePort.find();
         long allocated = -1;

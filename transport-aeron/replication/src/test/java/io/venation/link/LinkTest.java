@@ -43,6 +43,7 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -132,6 +133,7 @@ final class LinkTest {
 
     /** A service manager starts them together. Both must use the same stream. */
     @Test
+    @Tag("slow")
     void shouldCreateOneJournalForASourceAndAWriter() throws Exception {
         for (int run = 0; run < 20; run++) {
             final Path directory = folder.resolve("new " + run);
@@ -617,6 +619,7 @@ final class LinkTest {
 
     /** A new sink gets the frame after another one has replaced it. */
     @Test
+    @Tag("slow")
     void shouldRepairAFrameThatASinkHasRejected() throws Exception {
         write(2 * SEGMENT_FRAMES);
         try (LinkSource source = source(origin, 0);

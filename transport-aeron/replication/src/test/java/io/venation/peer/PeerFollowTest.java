@@ -41,6 +41,7 @@ import java.util.concurrent.FutureTask;
 import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -175,6 +176,7 @@ class PeerFollowTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldGoOnWhereItWasInterrupted() throws Exception {
         long sequence = 0;
         for (int round = 0; round < 8; round++) {
@@ -285,6 +287,7 @@ class PeerFollowTest {
      * Compares the changes and their positions. Another log that starts at any of these positions must continue there.
      */
     @Test
+    @Tag("slow")
     void shouldShowTheLogAsTheStoreItselfDoes() throws Exception {
         for (int i = 0; i < 100; i++) {
             step();

@@ -40,6 +40,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.sbe.MessageEncoderFlyweight;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,6 +110,7 @@ class ServeRefusalTest {
 
     @Test
     @SmallProfile
+    @Tag("slow")
     void shouldRefuseQuestionsThatBreakARule() throws Exception {
         for (final int length : List.of(0, 31, 33, 65 * 32)) {
             try (PeerForger peer = new PeerForger(serve)) {
@@ -141,6 +143,7 @@ class ServeRefusalTest {
 
     @Test
     @SmallProfile
+    @Tag("slow")
     void shouldRefuseReconciliationsThatAreNone() throws Exception {
         final byte[] part = new byte[PeerProtocol.PART_LIMIT + 1];
         try (PeerForger peer = new PeerForger(serve)) {
@@ -194,6 +197,7 @@ class ServeRefusalTest {
 
     @Test
     @SmallProfile
+    @Tag("slow")
     void shouldRefuseQuestionsForALogThatThereIsNot() throws Exception {
         final UUID id;
         try (StoreReader reader = new StoreReader(folder, serve.kernels, VerifyPolicy.NEVER)) {
@@ -255,6 +259,7 @@ class ServeRefusalTest {
 
     @Test
     @SmallProfile
+    @Tag("slow")
     void shouldOutliveWhateverIsSent() throws Exception {
         for (long seed = 0; seed < 60; seed++) {
             final SplittableRandom random = new SplittableRandom(seed);
@@ -358,6 +363,7 @@ class ServeRefusalTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLeaveAPeerThatTakesNothingAndServeTheOthers() throws Exception {
         final byte[] digests = new byte[PeerProtocol.FRAMES_LIMIT * PeerProtocol.DIGEST_LENGTH];
         int count = 0;
@@ -385,6 +391,7 @@ class ServeRefusalTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldGiveWhatItHasPromisedThoughItIsSweptMeanwhile() throws Exception {
         final byte[] digests = new byte[PeerProtocol.FRAMES_LIMIT * PeerProtocol.DIGEST_LENGTH];
         int count = 0;

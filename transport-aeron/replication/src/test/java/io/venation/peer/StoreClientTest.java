@@ -44,6 +44,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,6 +107,7 @@ class StoreClientTest {
     @EnumSource(
             value = TestLink.Channel.class,
             names = {"IPC", "UDP_62400", "UDP_6272", "UDP_1440"})
+    @Tag("slow")
     void shouldFetchAllThatARootStandsOn(final TestLink.Channel channel) throws Exception {
         final Digest root = TestServe.fill(folder.resolve("source"), 1, 30_000_000, 0, 100, 12_288, 500_000);
         try (TestServe serve = new TestServe(channel, folder.resolve("source"), LIMIT)) {
@@ -199,6 +201,7 @@ class StoreClientTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldServeManyAtOnceAndRefuseThoseAboveTheLimit() throws Exception {
         final Digest root = TestServe.fill(folder.resolve("source"), 3, 8_000_000, 4_000);
         try (TestServe serve = new TestServe(TestLink.Channel.UDP_62400, folder.resolve("source"), 3);
@@ -308,6 +311,7 @@ class StoreClientTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldGoOnWhereAPeerThatIsGoneHasLeftIt() throws Exception {
         final Path source = folder.resolve("source");
         final Digest root = TestServe.fill(source, 6, 20_000_000);
@@ -386,6 +390,7 @@ class StoreClientTest {
 
     @Test
     @SmallProfile
+    @Tag("slow")
     void shouldFreeItsPlaceWhenItLeaves() throws Exception {
         TestServe.fill(folder, 10, 100);
         try (TestServe serve = new TestServe(TestLink.Channel.UDP_62400, folder, 1)) {

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,6 +94,7 @@ public final class FuzzTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void shouldSurviveTheCorpus(final Decoder decoder) throws Exception {
         try (Target target = decoder.open(folder);
                 Stream<Path> files = Files.list(decoder.corpus())) {

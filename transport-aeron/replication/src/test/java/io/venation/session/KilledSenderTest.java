@@ -34,6 +34,7 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -127,6 +128,7 @@ final class KilledSenderTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldCountASenderUntilAeronClosesItsStreamAndThenFreeItsTerms() throws Exception {
         final End killed = connect(line.port());
         assertNull(killed.failure);

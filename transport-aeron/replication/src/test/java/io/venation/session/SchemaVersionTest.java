@@ -24,6 +24,7 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.generation.CompilerUtil;
 import org.agrona.generation.StringWriterOutputManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.xml.sax.InputSource;
 import uk.co.real_logic.sbe.generation.java.JavaGenerator;
@@ -117,6 +118,7 @@ class SchemaVersionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReadTheRecordedMessageWithANewerSchema() throws Exception {
         final UnsafeBuffer buffer = new UnsafeBuffer(recorded());
         final MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(buffer, 0);
@@ -129,6 +131,7 @@ class SchemaVersionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReadAMessageOfANewerSchema() throws Exception {
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[64]);
         final Object written = newer("FileBeginEncoder");

@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,7 @@ final class EndsOfTransfersTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
+    @Tag("slow")
     void shouldCleanUpWhenTheSenderLeaves(final TestLink.Channel channel) throws Exception {
         final long seed = 91;
         final SplittableRandom random = new SplittableRandom(seed);
@@ -80,6 +82,7 @@ final class EndsOfTransfersTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
+    @Tag("slow")
     void shouldCleanUpWhenTheReceiverLeaves(final TestLink.Channel channel) throws Exception {
         final long seed = 92;
         final SplittableRandom random = new SplittableRandom(seed);
@@ -106,6 +109,7 @@ final class EndsOfTransfersTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
+    @Tag("slow")
     void shouldKeepConcurrentSendersApart(final TestLink.Channel channel) throws Exception {
         final long seed = 93;
         try (TestLink link = new TestLink(channel, folder.resolve("target"))) {

@@ -10,6 +10,7 @@ import io.venation.store.StoreOptions;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * the target file. The first rounds are warm-up until the compilers have finished. Code that allocates per frame never
  * has a round without allocation.
  */
+@Tag("slow")
 final class FrameAllocationTest {
     private static final int FRAMES_PER_ROUND = 512;
     private static final int ROUND_LIMIT = 80;

@@ -40,6 +40,7 @@ import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -228,6 +229,7 @@ final class InFlightCorruptionTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
+    @Tag("slow")
     void shouldRefuseAFlippedBitInAFrame(final TestLink.Channel channel) throws Exception {
         final long seed = 41 + channel.ordinal();
         final SplittableRandom random = new SplittableRandom(seed);
@@ -271,6 +273,7 @@ final class InFlightCorruptionTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
+    @Tag("slow")
     void shouldRefuseAFlippedBitInTheManifest(final TestLink.Channel channel) throws Exception {
         final long seed = 51 + channel.ordinal();
         final SplittableRandom random = new SplittableRandom(seed);
@@ -324,6 +327,7 @@ final class InFlightCorruptionTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400"})
+    @Tag("slow")
     void shouldNotBelieveAFlippedReply(final TestLink.Channel channel) throws Exception {
         final long seed = 71 + channel.ordinal();
         final SplittableRandom random = new SplittableRandom(seed);
@@ -360,6 +364,7 @@ final class InFlightCorruptionTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
+    @Tag("slow")
     void shouldPinNothingWhereABitOfAnObjectIsFlipped(final TestLink.Channel channel) throws Exception {
         final long seed = 81 + channel.ordinal();
         final SplittableRandom random = new SplittableRandom(seed);

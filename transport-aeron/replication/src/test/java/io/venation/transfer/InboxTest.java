@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -132,6 +133,7 @@ final class InboxTest {
 
     /** Each directory needs an fsync. The receiver must serve other senders in between. */
     @Test
+    @Tag("slow")
     void shouldFinishTheDirectoriesInSeveralTurns() throws Exception {
         final Path site = site("site", "many");
         for (int i = 0; i < 100; i++) {

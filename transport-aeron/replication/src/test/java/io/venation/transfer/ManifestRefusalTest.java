@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +115,7 @@ final class ManifestRefusalTest {
 
     @ParameterizedTest
     @MethodSource("badPaths")
+    @Tag("slow")
     void shouldRefuseAPathOfADirectory(final String path) throws Exception {
         Files.createDirectory(target.resolve("a"));
         try (Forger forger = new Forger(link)) {
@@ -124,6 +126,7 @@ final class ManifestRefusalTest {
 
     @ParameterizedTest
     @MethodSource("badPaths")
+    @Tag("slow")
     void shouldRefuseAPathOfALink(final String path) throws Exception {
         Files.createDirectory(target.resolve("a"));
         try (Forger forger = new Forger(link)) {
@@ -134,6 +137,7 @@ final class ManifestRefusalTest {
 
     @ParameterizedTest
     @MethodSource("badPaths")
+    @Tag("slow")
     void shouldRefuseAPathOfADirectoryEnd(final String path) throws Exception {
         if (path.isEmpty()) {
             return; // this is the root

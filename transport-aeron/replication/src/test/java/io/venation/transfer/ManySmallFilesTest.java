@@ -18,6 +18,7 @@ final class ManySmallFilesTest {
     private Path folder;
 
     @Test
+    @Tag("slow")
     void shouldCarryTwentyThousandFiles(@TempDir final Path disk) throws Exception {
         carry(TestLink.Channel.IPC, disk.resolve("target"));
     }

@@ -46,6 +46,7 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentTerminationException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +153,7 @@ final class ObjectTransferTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldShareWhatAnInsertionLeavesAlone() throws Exception {
         final long seed = 203;
         final SplittableRandom random = new SplittableRandom(seed);
@@ -174,6 +176,7 @@ final class ObjectTransferTest {
 
     /** The window is full long before the receiver has its first turn. */
     @Test
+    @Tag("slow")
     void shouldWaitWhereTheWindowIsFull() throws Exception {
         final long seed = 204;
         new TestTree(seed).fill(source, 60_000_000);
@@ -193,6 +196,7 @@ final class ObjectTransferTest {
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
     @SmallProfile
+    @Tag("slow")
     void shouldSendOnlyTheRestAfterAnInterruption(final TestLink.Channel channel) throws Exception {
         final long seed = 205;
         final SplittableRandom random = new SplittableRandom(seed);
@@ -242,6 +246,7 @@ final class ObjectTransferTest {
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400"})
     @SmallProfile
+    @Tag("slow")
     void shouldTakeSendersAtOnce(final TestLink.Channel channel) throws Exception {
         final long seed = 206;
         try (TestLink link = link(channel)) {

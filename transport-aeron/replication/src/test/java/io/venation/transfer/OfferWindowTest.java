@@ -19,6 +19,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class OfferWindowTest {
@@ -41,6 +42,7 @@ final class OfferWindowTest {
 
     /** Compares the window with queues of frames, over many times the length of the ring. */
     @Test
+    @Tag("slow")
     void shouldHandOutWhatIsWantedInOrder() {
         final long seed = 231;
         final SplittableRandom random = new SplittableRandom(seed);

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -93,6 +94,7 @@ final class ReplacedDirectoryTest {
 
     /** The link appears and disappears during the whole transfer, at any moment. */
     @Test
+    @Tag("slow")
     void shouldNotReceiveThroughALinkThatComesAndGoes() throws Exception {
         for (int i = 0; i < 400; i++) {
             Files.writeString(source.resolve("directory/file" + i), "intruder");
@@ -124,6 +126,7 @@ final class ReplacedDirectoryTest {
 
     /** The replacement happens after each possible step of the sender. */
     @Test
+    @Tag("slow")
     void shouldNotSendWhatIsBehindTheLink() throws Exception {
         final Path directory = source.resolve("directory");
         final Path moved = folder.resolve("moved");

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,6 +25,7 @@ final class TreeRoundTripTest {
     @ParameterizedTest
     @EnumSource
     @SmallProfile
+    @Tag("slow")
     void shouldCarryGeneratedTrees(final TestLink.Channel channel) throws Exception {
         try (TestLink link = new TestLink(channel, folder.resolve("target"))) {
             for (long seed = 1; seed <= 4; seed++) {
@@ -67,6 +69,7 @@ final class TreeRoundTripTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
+    @Tag("slow")
     void shouldCarryFilesOfMegabytesInFullTerms(final TestLink.Channel channel) throws Exception {
         final long seed = 78;
         final Path source = Files.createDirectory(folder.resolve("source"));
@@ -80,6 +83,7 @@ final class TreeRoundTripTest {
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_1440"})
     @SmallProfile
+    @Tag("slow")
     void shouldCarryADeepTree(final TestLink.Channel channel) throws Exception {
         final Path source = folder.resolve("source");
         Path deepest = source;

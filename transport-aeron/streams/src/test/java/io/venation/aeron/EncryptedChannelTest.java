@@ -42,6 +42,7 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -178,6 +179,7 @@ final class EncryptedChannelTest {
     /** Loses datagrams too, so requests and parity repair the encrypted stream. */
     @ParameterizedTest
     @CsvSource({"1440, false, 0", "65472, false, 0", "1440, true, 0", "1440, true, 8"})
+    @Tag("slow")
     void shouldCarryMessages(final int mtu, final boolean isLine, final int parity) throws Exception {
         System.setProperty(LineOptions.LOOPBACK_PROPERTY, Boolean.toString(isLine));
         System.setProperty(LineOptions.PARITY_PROPERTY, Integer.toString(parity));
@@ -198,6 +200,7 @@ final class EncryptedChannelTest {
     /** The case of {@link LossyLineTest#shouldRepairTheEndOfATermWhosePaddingLeavesTheWindow}, for other kinds of subscriptions. */
     @ParameterizedTest
     @CsvSource({"true, false", "false, true"})
+    @Tag("slow")
     void shouldRepairTheEndOfATerm(final boolean isEncrypted, final boolean hasDestinations) throws Exception {
         final int windowLength = TestStream.TERM_LENGTH / 2;
         assumeTrue(SocketBuffers.grantedReceiveBytes(windowLength) >= windowLength, "net.core.rmem_max is too small");
@@ -270,6 +273,7 @@ final class EncryptedChannelTest {
      * refused. {@code -Plong} sends a million.
      */
     @Test
+    @Tag("slow")
     void shouldRefuseAllDatagramsOfAHostileLine() throws Exception {
         final Subscription subscription = subscribe();
         final Stream stream = new Stream(subscription, "mtu=1440", connect());
@@ -316,6 +320,7 @@ final class EncryptedChannelTest {
 
     /** Sends at full rate, and loses datagrams where a socket is full. */
     @Test
+    @Tag("slow")
     void shouldChangeKeysWithoutARefusal() throws Exception {
         close(clientDriver);
         close(serverDriver);
@@ -380,6 +385,7 @@ final class EncryptedChannelTest {
     /** A NAT has forgotten the sender, and gives it another port. The messages fill several windows, and some datagrams need a repair. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void shouldAnswerASenderThatHasMoved(final boolean isLine) throws Exception {
         System.setProperty(LineOptions.LOOPBACK_PROPERTY, Boolean.toString(isLine));
         final Stream stream = new Stream(subscribe(), "mtu=1440", connect()).connected();
@@ -400,6 +406,7 @@ final class EncryptedChannelTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseASenderWithoutKeys() throws Exception {
         final Stream stream = new Stream(subscribe(), "mtu=1440", null);
         Turns.until(() -> EmbeddedDriver.refusedDatagrams(serverDriver.aeron()) > 5, Turns.of(stream.line::carry));
@@ -409,6 +416,7 @@ final class EncryptedChannelTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldEndTheStreamsOfARemovedPeer() throws Exception {
         final DatagramPeer server = clientDriver.keys().add(true);
         final DatagramPeer client = serverDriver.keys().add(false);
@@ -425,6 +433,7 @@ final class EncryptedChannelTest {
      * A node that is trusted for other streams sends data and requests from the same address, as behind a common router.
      */
     @Test
+    @Tag("slow")
     void shouldKeepNodesApart() throws Exception {
         final Stream stream = new Stream(subscribe(), "mtu=1440", connect()).connected();
         stream.exchange();

@@ -21,6 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersReader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -169,6 +170,7 @@ final class FramePublicationTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAbortOpenClaimsWhenItCloses() throws Exception {
         open(TestStream.WHOLE);
         claim(2);
@@ -362,6 +364,7 @@ final class FramePublicationTest {
      * status messages for that reason, the publication would disconnect after some seconds. Its close would then not wait for the subscriber.
      */
     @Test
+    @Tag("slow")
     void shouldStayConnectedToASubscriberThatPausesBeforeAPadding() throws Exception {
         stream.close();
         stream = new TestStream(new PlaneContext().windowLength(TestStream.TERM_LENGTH / 2));
@@ -388,6 +391,7 @@ final class FramePublicationTest {
 
     /** The driver connects a publication before it opens a window for it. */
     @Test
+    @Tag("slow")
     void shouldClaimAsSoonAsItIsConnected() {
         for (int i = 0; i < 100; i++) {
             try (FramePublication next = stream.plane.addPublication(TestStream.WHOLE, stream.streamId);

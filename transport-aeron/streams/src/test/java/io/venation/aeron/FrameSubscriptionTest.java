@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -251,6 +252,7 @@ final class FrameSubscriptionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {TestStream.WHOLE, TestStream.FRAGMENTING})
+    @Tag("slow")
     void shouldRejectAFrameWhosePublisherEndsInTheMiddleOfIt(final String channel) throws Exception {
         open(channel);
         offer(TestStream.sealed(0, 0));
@@ -399,6 +401,7 @@ final class FrameSubscriptionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldGoOnWithANewSession() throws Exception {
         open(TestStream.WHOLE);
         offer(TestStream.sealed(0, 0));

@@ -11,6 +11,7 @@ import io.venation.transfer.Turns;
 import java.util.Random;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * One publication sends random bytes and mutated frames as fast as possible, another one sends valid frames on the same
  * stream. Each message of the first must be rejected and counted, each frame of the second delivered.
  */
+@Tag("slow")
 final class GarbagePublisherTest {
     private static final long SEED = 12_288;
 

@@ -21,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends hostile requests and reports to the sender of a line. Its other streams must not notice. */
 @Timeout(120)
+@Tag("slow")
 final class HostileReceiverTest {
     private static final long SEED = 7;
     private static final int MESSAGE_LENGTH = 1_024;

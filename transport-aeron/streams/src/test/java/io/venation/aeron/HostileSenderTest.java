@@ -31,6 +31,7 @@ import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.bouncycastle.crypto.digests.Blake3Digest;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -221,6 +222,7 @@ final class HostileSenderTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void shouldDeliverOnlyVerifiedFramesAmongRandomDatagrams(final boolean isLine) throws Exception {
         System.setProperty(LineOptions.LOOPBACK_PROPERTY, Boolean.toString(isLine));
         launch();

@@ -39,6 +39,7 @@ import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -296,6 +297,7 @@ final class LatticePlaneTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldEndItsStreamsWhenTheDriverGoesAndBeginAgainOnTheNext() throws Exception {
         final String directory = folder.resolve("driver").toString();
         for (int life = 1; life <= 2; life++) {
@@ -363,6 +365,7 @@ final class LatticePlaneTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSayWhereNoDriverRuns() throws Exception {
         final Process process = new ProcessBuilder(TestJvm.shortLived(
                         "-Daeron.driver.timeout=10", // Aeron reads this property only once in a process

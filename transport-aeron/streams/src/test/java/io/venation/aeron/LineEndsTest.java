@@ -31,6 +31,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersReader;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -174,6 +175,7 @@ final class LineEndsTest {
 
     /** Each heartbeat would add a gap, and the receiver would request all of them again and again. */
     @Test
+    @Tag("slow")
     void shouldNotFollowHeartbeatsThroughManyTerms() throws Exception {
         final InetSocketAddress target = new InetSocketAddress("127.0.0.1", FreePort.find());
         try (Subscription subscription =

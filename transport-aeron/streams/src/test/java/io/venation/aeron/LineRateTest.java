@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.SimulatedLine.Flow;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,6 +48,7 @@ final class LineRateTest {
 
     @ParameterizedTest
     @CsvSource({"5, 0.9", "20, 0.85", "60, 0.6"})
+    @Tag("slow")
     void shouldFillALineBetweenBusyMachines(final long waitMs, final double share) {
         for (int seed = 1; seed <= 10; seed++) {
             final SimulatedLine line = new SimulatedLine(400, 40, 40, 0, seed);
@@ -101,6 +103,7 @@ final class LineRateTest {
 
     /** Little arrives after a pause of the application. This tells nothing about the line. */
     @Test
+    @Tag("slow")
     void shouldKeepItsRateIfTheApplicationPauses() {
         for (int seed = 1; seed <= 20; seed++) {
             final SimulatedLine line = new SimulatedLine(400, 40, 40, 0, seed);

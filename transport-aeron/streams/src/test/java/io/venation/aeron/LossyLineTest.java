@@ -31,6 +31,7 @@ import java.util.stream.LongStream;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,6 +52,7 @@ final class LossyLineTest {
     /** Once with Aeron's own repair, once with that for lines, and once with parity and three threads. */
     @ParameterizedTest
     @CsvSource({"1440, false, 0", "62400, false, 0", "1440, true, 0", "62400, true, 0", "1440, true, 8"})
+    @Tag("slow")
     void shouldDeliverEachFrameInOrder(final int mtu, final boolean isLine, final int parity) throws Exception {
         System.setProperty(LineOptions.LOOPBACK_PROPERTY, Boolean.toString(isLine));
         System.setProperty(LineOptions.PARITY_PROPERTY, Integer.toString(parity));
@@ -140,6 +142,7 @@ final class LossyLineTest {
      */
     @ParameterizedTest
     @ValueSource(ints = {0, 4})
+    @Tag("slow")
     void shouldRepairTheEndOfATermWhosePaddingLeavesTheWindow(final int arrivingCount) throws Exception {
         final int windowCount = TestStream.TERM_LENGTH / 2 / SealedFrameLayout.STRIDE;
         final int firstOffset = windowCount * SealedFrameLayout.STRIDE;

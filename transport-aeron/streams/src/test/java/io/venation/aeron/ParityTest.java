@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,6 +67,7 @@ final class ParityTest {
 
     /** A hostile sender chooses all fields of a parity datagram. */
     @Test
+    @Tag("slow")
     void shouldChangeNothingBehindAForgedParity() {
         final Random random = new Random(9);
         final byte[] guard = new byte[2_048];

@@ -9,6 +9,7 @@ import io.venation.transfer.Turns;
 import java.lang.foreign.ValueLayout;
 import java.lang.management.ManagementFactory;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Checks that no kind of claim, fill or poll allocates a byte. The first rounds are warm-up until the compilers have
  * finished. Code that allocates per frame never has a round without allocation.
  */
+@Tag("slow")
 final class PlaneAllocationTest {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final int ROUND_LIMIT = 80;

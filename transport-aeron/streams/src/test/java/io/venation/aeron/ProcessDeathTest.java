@@ -23,6 +23,7 @@ import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>Processes die in parallel, each on its own stream, because each takes seconds to start. {@code
  * venation.kills} is the number of processes that die at random times.
  */
+@Tag("slow")
 final class ProcessDeathTest {
     private static final int RANDOM_KILLS = Integer.getInteger("venation.kills", 4);
     private static final int KILLS_PER_ROUND = 4;

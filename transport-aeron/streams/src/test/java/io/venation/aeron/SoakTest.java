@@ -11,6 +11,7 @@ import java.io.BufferedReader;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.SystemUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.condition.OS;
  * the other memory is visible.
  */
 @EnabledOnOs(OS.LINUX)
+@Tag("slow")
 final class SoakTest {
     private static final long BYTES = SystemUtil.getSizeAsLong("venation.soak.bytes", 2L << 30);
     private static final long SLOW_BYTES = SystemUtil.getSizeAsLong("venation.soak.slow.bytes", 256L << 20);

@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * and all ways to poll with a model. Handlers throw, abort and break. The model is a queue of the expected events.
  */
 @SmallProfile
+@Tag("slow")
 final class StreamModelTest {
     private static final int SEED_COUNT = 24;
     private static final int STEP_COUNT = 400;

@@ -20,6 +20,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -100,6 +101,7 @@ class ConnectionInputTest {
 
     /** Each changed message is either valid or causes an {@code IOException}. */
     @Test
+    @Tag("slow")
     void shouldSurviveChangedMessages() {
         final Random random = new Random(14);
         int refusedCount = 0;

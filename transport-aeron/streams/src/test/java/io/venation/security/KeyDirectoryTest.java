@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.bouncycastle.crypto.digests.Blake3Digest;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -173,6 +174,7 @@ class KeyDirectoryTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepTheKeyIfTheDiskIsFull() throws Exception {
         final NodeId id = keys.key().id();
         final List<String> command =
@@ -188,6 +190,7 @@ class KeyDirectoryTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldHaveAKeyAfterAKillAtAnyMoment() throws Exception {
         for (int i = 0; i < 3; i++) {
             final Process process = new ProcessBuilder(TestJvm.shortLived(Rotation.class.getName(), path.toString()))
@@ -218,6 +221,7 @@ class KeyDirectoryTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLoseNoChangeOfSeveralProcesses() throws Exception {
         final List<Process> processes = new ArrayList<>();
         for (int i = 0; i < 2; i++) {

@@ -52,6 +52,7 @@ import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
 import org.bouncycastle.crypto.params.HKDFParameters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -481,6 +482,7 @@ class SecureConnectionTest {
      * message never looks old, and the limit on silence does not end the connection.
      */
     @Test
+    @Tag("slow")
     void shouldReplaceTheKeysAfterADay() throws Exception {
         final long dayNs = TimeUnit.DAYS.toNanos(1);
         final AtomicLong timerNs = new AtomicLong();
@@ -581,6 +583,7 @@ class SecureConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAcceptManyClientsOfOneAddress() throws Exception {
         final List<RecordedConnection> clients = new ArrayList<>();
         for (int i = 0; i < SecureListener.CLIENT_LIMIT; i++) {
