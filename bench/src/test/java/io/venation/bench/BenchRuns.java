@@ -32,7 +32,6 @@ final class BenchRuns {
     static ProcessBuilder command(final String... words) throws IOException, InterruptedException {
         final List<String> command =
                 new ArrayList<>(TestLauncher.command(List.of(words).contains("kernels")));
-        command.add(1, "-Dvenation.bench.baseline.window=100");
         command.addAll(List.of(words));
         return new ProcessBuilder(command);
     }

@@ -27,7 +27,7 @@ final class BenchStreamsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "latency --seconds 1 --rate 1000 --rounds 1 --transport ipc, 2",
+        "latency --seconds 1 --rate 1000 --rounds 1, 4",
         "handshake --seconds 1 --strangers 100 --rounds 1, 4",
         "monitoring --rounds 1 --warm-up 0, 3",
         "ipc --rounds 1 --millis 50 --workers 1, 5",

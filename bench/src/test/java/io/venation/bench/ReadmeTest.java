@@ -31,7 +31,7 @@ final class ReadmeTest {
                 .lines()
                 .filter(line -> line.startsWith("    ./venation ") || line.startsWith("    kill "))
                 .filter(line -> !line.startsWith(
-                        "    ./venation bench ")) // they take minutes; BenchCommandTest runs short versions
+                        "    ./venation bench ")) // they take minutes; other tests run short versions
                 .map(String::strip)
                 .distinct()
                 .toList();

@@ -63,7 +63,7 @@ final class TutorialsTest {
     }
 
     private void follow(final String name) throws IOException, InterruptedException {
-        String page = Files.readString(ROOT.resolve("transport-aeron/tutorials/" + name + ".md"));
+        String page = Files.readString(ROOT.resolve("docs/start/" + name + ".md"));
         assumeTrue(!page.contains("/lib") || Files.exists(LIB), "skipped: only mvn package makes " + LIB);
         for (final Map.Entry<String, String> replacement : REPLACEMENTS.entrySet()) {
             page = page.replace(replacement.getKey(), replacement.getValue());

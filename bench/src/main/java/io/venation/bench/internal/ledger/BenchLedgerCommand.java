@@ -54,12 +54,6 @@ public final class BenchLedgerCommand implements VenationCommand {
 
     /** The same for a second measurement. It shows how much the rate depends on this number. */
     private static final int SMALL_WINDOW = 64;
-    /**
-     * The same for the ledgers that serve only for comparison. Tests lower it, because even the shortest measurement fills the
-     * window, and a ledger in new JVMs can need half a minute for the answers.
-     */
-    private static final int BASELINE_WINDOW =
-            Math.clamp(Integer.getInteger("venation.bench.baseline.window", WINDOW), 1, WINDOW);
 
     private static final int KEY_LENGTH = 16;
     private static final long PAUSE_MS = 1_500;
@@ -240,8 +234,7 @@ public final class BenchLedgerCommand implements VenationCommand {
     private void measure(final MeasuredLedger ledger, final String variant, final int round) {
         final Figure figure = figures.computeIfAbsent(variant, name -> new Figure(rounds));
         load.run(ledger, 1, seconds, figure.times);
-        final boolean isSubject = ledger instanceof final VenationLedger own && own.trust() == trust;
-        figure.perSecond[round] = load.run(ledger, isSubject ? WINDOW : BASELINE_WINDOW, seconds, null);
+        figure.perSecond[round] = load.run(ledger, WINDOW, seconds, null);
         figure.smallPerSecond[round] = load.run(ledger, SMALL_WINDOW, seconds, null);
         output.line("round %d: %-20s %,12.0f commands/s", round + 1, variant, figure.perSecond[round]);
     }
