@@ -11,7 +11,7 @@ import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Contains the example of transport-aeron/LINK.md: writes to a stream and reads it. */
+/** Contains the example of docs/guides/link.md: writes to a stream and reads it. */
 final class LinkExample {
     private LinkExample() {}
 

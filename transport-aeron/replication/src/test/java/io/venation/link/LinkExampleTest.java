@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class LinkExampleTest {
-    private static final Path MODULE = Path.of(System.getProperty("venation.root"), "transport-aeron");
+    private static final Path ROOT = Path.of(System.getProperty("venation.root"));
 
     @TempDir
     private Path folder;
@@ -24,9 +24,9 @@ final class LinkExampleTest {
 
     @Test
     void shouldShowTheExampleThatCompiles() throws Exception {
-        final String source = Files.readString(MODULE.resolve("src/test/java/io/venation/link/LinkExample.java"));
+        final String source = Files.readString(Path.of("src/test/java/io/venation/link/LinkExample.java"));
         final Matcher shown = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(MODULE.resolve("LINK.md")));
+                .matcher(Files.readString(ROOT.resolve("docs/guides/link.md")));
         assertTrue(shown.find());
         final String compiled = source.substring(source.indexOf("// begin\n") + 9, source.indexOf("        // end"));
         assertEquals(

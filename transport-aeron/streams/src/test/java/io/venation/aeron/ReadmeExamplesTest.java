@@ -18,16 +18,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the examples in the README are the ones in {@link PlaneExamples}, and that they work. */
 final class ReadmeExamplesTest {
-    private static final Path MODULE = Path.of(System.getProperty("venation.root"), "transport-aeron");
+    private static final Path ROOT = Path.of(System.getProperty("venation.root"));
 
     @TempDir
     private Path folder;
 
     @Test
     void shouldShowTheExamplesThatCompile() throws Exception {
-        final String source = Files.readString(MODULE.resolve("src/test/java/io/venation/aeron/PlaneExamples.java"));
+        final String source = Files.readString(Path.of("src/test/java/io/venation/aeron/PlaneExamples.java"));
         final List<String> compiled = blocks(source, "// begin [a-z]+\n(.*?) *// end ");
-        final List<String> shown = blocks(Files.readString(MODULE.resolve("README.md")), "```java\n(.*?)```");
+        final List<String> shown =
+                blocks(Files.readString(ROOT.resolve("docs/guides/embedding.md")), "```java\n(.*?)```");
         assertEquals(6, compiled.size());
         assertEquals(compiled, shown);
     }
