@@ -3,6 +3,9 @@ package io.venation.host;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.cam.StoreCommand;
+import io.venation.host.internal.store.OwnNames;
+import io.venation.host.internal.store.RemoteStore;
+import io.venation.host.internal.store.StoreAccess;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
 import java.io.IOException;

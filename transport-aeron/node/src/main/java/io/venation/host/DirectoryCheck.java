@@ -2,6 +2,11 @@ package io.venation.host;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.venation.host.internal.cluster.MemberFiles;
+import io.venation.host.internal.runtime.Founding;
+import io.venation.host.internal.runtime.NodeFiles;
+import io.venation.host.internal.store.DamagedFrames;
+import io.venation.host.internal.store.NetworkStore;
 import io.venation.ledger.Epoch;
 import io.venation.node.Message;
 import io.venation.overlay.Overlay;
@@ -13,7 +18,6 @@ import io.venation.store.MappedFrameStore;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -30,11 +34,11 @@ final class DirectoryCheck {
 
     private static final String DAMAGED = ": is missing or damaged. ";
 
-    private final NodeDirectory directory;
+    private final NodeFiles directory;
     private final Path network;
     private final Consumer<String> reports;
 
-    DirectoryCheck(final NodeDirectory directory, final Consumer<String> reports) {
+    DirectoryCheck(final NodeFiles directory, final Consumer<String> reports) {
         this.directory = directory;
         this.reports = reports;
         network = directory.path().resolve("network");
@@ -46,14 +50,14 @@ final class DirectoryCheck {
             reports.accept(directory.keys().path().resolve(KeyDirectory.TRUSTED) + ": " + fault
                     + ". Correct or delete the line");
         }
-        final boolean hasOverlay = intactState(directory, VenationNode.OVERLAY) != null;
+        final boolean hasOverlay = directory.intactState(NodeFiles.OVERLAY) != null;
         checkNetwork(hasOverlay ? directory.overlayState() : null, hasJoinLine);
         if (!hasOverlay && !hasJoinLine && directory.founding() != null && hasOtherNodes()) {
             // Alone, the node could find no other one, or admit removed ones.
-            throw new IOException(directory.path().resolve(VenationNode.OVERLAY) + DAMAGED
+            throw new IOException(directory.path().resolve(NodeFiles.OVERLAY) + DAMAGED
                     + "Join again with a line from `venation node invite`: venation node start --join LINE");
         }
-        discardIfDamaged(VenationNode.OVERLAY);
+        discardIfDamaged(NodeFiles.OVERLAY);
         checkEntry();
         discardIfDamaged(DamagedFrames.NAME);
         if (MappedFrameStore.suite(directory.frames())
@@ -79,14 +83,14 @@ final class DirectoryCheck {
     /** Makes the copy for the next check, after the node has founded or joined its network. */
     void copyNetwork() throws IOException {
         final byte[] line = Files.readAllBytes(network);
-        if (!Arrays.equals(line, intactState(directory, NETWORK_COPY))) {
+        if (!Arrays.equals(line, directory.intactState(NETWORK_COPY))) {
             directory.state(NETWORK_COPY, line);
         }
     }
 
     private void checkNetwork(final Message overlay, final boolean hasJoinLine) throws IOException {
         final boolean exists = Files.exists(network, LinkOption.NOFOLLOW_LINKS);
-        final byte[] copy = intactState(directory, NETWORK_COPY);
+        final byte[] copy = directory.intactState(NETWORK_COPY);
         final boolean hasLedger =
                 Files.exists(directory.ledger().resolve("store")); // an empty folder can be a mount point
         if (!exists && (copy == null || hasJoinLine) && !hasLedger) { // a new node
@@ -155,19 +159,8 @@ final class DirectoryCheck {
     /** Deletes a damaged state that the node can get from the other nodes. */
     private void discardIfDamaged(final String name) throws IOException {
         final Path file = directory.path().resolve(name);
-        if (intactState(directory, name) == null && Files.deleteIfExists(file)) {
+        if (directory.intactState(name) == null && Files.deleteIfExists(file)) {
             reports.accept(file + ": was damaged. The node rebuilds it");
-        }
-    }
-
-    /** Returns a state, or null if it is missing or damaged. */
-    static byte[] intactState(final NodeDirectory directory, final String name) throws IOException {
-        try {
-            return directory.state(name);
-        } catch (final FileSystemException e) { // for example, a wrong owner
-            throw e;
-        } catch (final IOException e) {
-            return null;
         }
     }
 }

@@ -1,30 +1,12 @@
 package io.venation.host;
 
 import io.venation.cam.DeduplicationNetwork.Result.Stored;
-import io.venation.cam.SnapshotNames;
-import io.venation.cam.StoreCommand;
-import io.venation.cam.StoreLedger;
-import io.venation.cam.StoreMessage.State;
-import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
-import io.venation.graph.FrameReference;
-import io.venation.graph.NodeVisitor;
-import io.venation.graph.RootWalk;
-import io.venation.hashing.DigestAlgorithm;
-import io.venation.hashing.FrameKernels;
-import io.venation.hashing.Kernels;
-import io.venation.ledger.CertifiedMap;
-import io.venation.object.FrameFault;
+import io.venation.host.internal.store.StoreClient;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
 import io.venation.security.KeyDirectory;
-import io.venation.snapshot.SnapshotWriter;
 import io.venation.store.RootedStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.foreign.Arena;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -40,39 +22,10 @@ import java.util.Optional;
  * <p>One thread. {@link #force}, {@link #position} and {@link #durablePosition} may be called from others.
  */
 public final class DistributedCAM implements RootedStore {
-    private static final int DIGEST_LENGTH = ReceiptLayout.DIGEST_LENGTH;
+    private final StoreClient client;
 
-    private final StoreAccess access;
-    private final OwnUpload upload;
-    private final OwnNames ownNames;
-    private final ParallelReads reads;
-    private final boolean ownsAccess;
-    private final FrameKernels kernels = Kernels.select();
-    private final Arena arena = Arena.ofAuto();
-    private final long frame = arena.allocate(LatticeFrame.LENGTH, 64).address();
-    private final long digest = arena.allocate(DIGEST_LENGTH, Long.BYTES).address();
-
-    /**
-     * Creates a store.
-     *
-     * @param access to the network. {@link #close} does not close it.
-     */
-    DistributedCAM(final StoreAccess access) {
-        this(access, false, OwnUpload.KNOWN_LIMIT);
-    }
-
-    /**
-     * Creates a store.
-     *
-     * @param ownsAccess whether {@link #close} closes the access.
-     * @param knownLimit frames that an upload remembers.
-     */
-    DistributedCAM(final StoreAccess access, final boolean ownsAccess, final int knownLimit) {
-        this.access = access;
-        upload = new OwnUpload(access, knownLimit);
-        ownNames = new OwnNames(access);
-        reads = new ParallelReads(access);
-        this.ownsAccess = ownsAccess;
+    DistributedCAM(final StoreClient client) {
+        this.client = client;
     }
 
     /**
@@ -86,17 +39,8 @@ public final class DistributedCAM implements RootedStore {
      */
     public static DistributedCAM connect(final String address, final String node, final KeyDirectory keys)
             throws IOException {
-        return new DistributedCAM(new RemoteStore(address, node, keys), true, OwnUpload.KNOWN_LIMIT);
+        return new DistributedCAM(StoreClient.connect(address, node, keys));
     }
-
-    /** Creates a store for the marks of a sweep. The sweep after the next one frees them. */
-    static DistributedCAM ofSweep(final StoreAccess access, final long sweep) {
-        final DistributedCAM store = new DistributedCAM(access);
-        store.upload.begin(sweep);
-        return store;
-    }
-
-    // ---- put
 
     /**
      * {@inheritDoc}
@@ -105,8 +49,7 @@ public final class DistributedCAM implements RootedStore {
      */
     @Override
     public long put(final long frames, final long stride, final int count, final long digests) {
-        kernels.digests(DigestAlgorithm.BLAKE3, frames, stride, count, digests, DIGEST_LENGTH);
-        return putVerified(frames, stride, count, -1, digests, 0);
+        return client.put(frames, stride, count, digests);
     }
 
     @Override
@@ -117,15 +60,7 @@ public final class DistributedCAM implements RootedStore {
             final long mask,
             final long digests,
             final long receipts) {
-        return upload.put(frames, stride, count, mask, digests);
-    }
-
-    private long submit(final StoreCommand command) {
-        try {
-            return access.submit(command);
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return client.putVerified(frames, stride, count, mask, digests, receipts);
     }
 
     /**
@@ -135,20 +70,18 @@ public final class DistributedCAM implements RootedStore {
      */
     @Override
     public void force() {
-        upload.force();
+        client.force();
     }
 
     @Override
     public long position() {
-        return upload.position();
+        return client.position();
     }
 
     @Override
     public long durablePosition() {
-        return upload.durablePosition();
+        return client.durablePosition();
     }
-
-    // ---- roots
 
     /**
      * {@inheritDoc}
@@ -159,7 +92,7 @@ public final class DistributedCAM implements RootedStore {
      */
     @Override
     public boolean pin(final long root) {
-        return pin(root, null, false);
+        return client.pin(root);
     }
 
     /**
@@ -169,51 +102,7 @@ public final class DistributedCAM implements RootedStore {
      */
     @Override
     public boolean pinSnapshot(final long snapshot, final String name, final boolean isReplacing) {
-        return pin(snapshot, name, isReplacing);
-    }
-
-    private boolean pin(final long root, final String name, final boolean isReplacing) {
-        final Digest pinned = Digest.read(root);
-        if (!upload.isOpen() && name == null && StoreLedger.isRoot(ledger(), pinned)) {
-            return true;
-        }
-        final boolean isOffered = (upload.isWhole(pinned) || offer(pinned)) && offerOne(root);
-        if (isOffered) {
-            upload.end((secret, sweep) -> name == null
-                    ? submit(StoreCommand.close(secret, sweep, pinned)) != StoreLedger.REFUSED
-                    : assign(secret, sweep, name, pinned, isReplacing));
-        }
-        return isOffered;
-    }
-
-    private boolean assign(
-            final Digest secret,
-            final long sweep,
-            final String name,
-            final Digest snapshot,
-            final boolean isReplacing) {
-        try {
-            return ownNames.assign(secret, sweep, name, snapshot, earlier -> {
-                if (earlier != null && !isReplacing) {
-                    throw new UncheckedIOException(new IOException(SnapshotWriter.inUse(name)));
-                }
-                return true;
-            });
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Offers a stored frame, unless the upload has already done so. Returns false if no node has it. */
-    private boolean offerOne(final long address) {
-        if (upload.contains(Digest.read(address))) {
-            return true;
-        }
-        final long found = get(address);
-        if (found != NOT_FOUND) {
-            put(found, LatticeFrame.LENGTH, 1, digest);
-        }
-        return found != NOT_FOUND;
+        return client.pinSnapshot(snapshot, name, isReplacing);
     }
 
     /**
@@ -224,27 +113,7 @@ public final class DistributedCAM implements RootedStore {
      * @return false if a frame is missing.
      */
     public boolean offer(final Digest root) {
-        final boolean[] isWhole = {true};
-        final RootWalk walk = new RootWalk(this, kernels, DigestAlgorithm.BLAKE3);
-        return walk.walkNodes(root, new NodeVisitor() {
-                            @Override
-                            public void onNode(final long address, final long node, final FrameReference reference) {
-                                put(node, LatticeFrame.LENGTH, 1, digest);
-                            }
-
-                            @Override
-                            public void onChunk(final long address, final int length) {
-                                // stops at the first missing frame, because each takes seconds
-                                isWhole[0] = isWhole[0] && offerOne(address);
-                            }
-
-                            @Override
-                            public void onDamage(final Digest damaged, final FrameFault fault) {
-                                isWhole[0] = false;
-                            }
-                        })
-                        .isPresent()
-                && isWhole[0];
+        return client.offer(root);
     }
 
     /**
@@ -254,33 +123,12 @@ public final class DistributedCAM implements RootedStore {
      */
     @Override
     public boolean unpin(final long root) {
-        final Digest removed = Digest.read(root);
-        final CertifiedMap ledger = ledger();
-        final List<String> names = SnapshotNames.all(ledger).entrySet().stream()
-                .filter(entry -> entry.getValue().equals(removed))
-                .map(Map.Entry::getKey)
-                .toList();
-        try {
-            for (final String name : names) {
-                if (ownNames.isOwn(ledger, name)) {
-                    return ownNames.assign(null, 0, name, null, removed::equals);
-                }
-            }
-            final boolean isDone = access.submit(StoreCommand.remove(removed)) != StoreLedger.REFUSED;
-            if (!isDone && !names.isEmpty()) {
-                ownNames.requireOwn(ledger, names.getFirst());
-            }
-            return isDone;
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return client.unpin(root);
     }
-
-    // ---- names
 
     @Override
     public Optional<Map<String, Digest>> names() {
-        return Optional.of(SnapshotNames.all(ledger()));
+        return client.names();
     }
 
     /**
@@ -290,20 +138,7 @@ public final class DistributedCAM implements RootedStore {
      * @throws UncheckedIOException if the name belongs to another key. The message is one line for the user.
      */
     public void requireOwner(final String name) {
-        try {
-            ownNames.requireOwn(access.ledger(), name);
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Returns the current state of the ledger. */
-    private CertifiedMap ledger() {
-        try {
-            return access.ledger();
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        client.requireOwner(name);
     }
 
     /**
@@ -313,14 +148,7 @@ public final class DistributedCAM implements RootedStore {
      * @throws IOException if one of them is missing or damaged, or if another sweep begins. Nothing is freed then.
      */
     public long sweep() throws IOException {
-        final long number = submit(StoreCommand.sweep());
-        final State state = StoreLedger.read(access.ledger()::get, null);
-        final SweepMarks marks = SweepMarks.write(access, state);
-        final int lastShard = state.map().shards().size() - 1;
-        if (submit(StoreCommand.mark(number, lastShard, marks.root())) == StoreLedger.REFUSED) {
-            throw new IOException("another sweep has begun, or the shards have changed. Try again");
-        }
-        return marks.frameCount();
+        return client.sweep();
     }
 
     /**
@@ -331,63 +159,50 @@ public final class DistributedCAM implements RootedStore {
      * @throws IOException if the connection ends.
      */
     public NetworkCheck.Result verify(final NetworkCheck.Listener listener) throws IOException {
-        return new NetworkCheck(access, listener).run(this);
+        return client.verify(listener);
     }
 
     @Override
     public boolean isPinned(final long root) {
-        return roots().containsKey(Digest.read(root));
+        return client.isPinned(root);
     }
 
     /** {@inheritDoc} Each root has one pin, and one for each of its names. */
     @Override
     public Map<Digest, Long> roots() {
-        final Map<Digest, Long> roots = new LinkedHashMap<>();
-        StoreLedger.roots(ledger()).forEach(root -> roots.merge(root, 1L, Long::sum));
-        return roots;
+        return client.roots();
     }
-
-    // ---- get
 
     /** {@inheritDoc} The address is valid until the next call of any method. */
     @Override
     public long get(final long wanted) {
-        final long[] found = {NOT_FOUND};
-        fetch(wanted, 1, (index, address) -> {
-            OffHeap.copy(address, frame, LatticeFrame.LENGTH);
-            found[0] = frame;
-        });
-        return found[0];
+        return client.get(wanted);
     }
 
     @Override
     public boolean keepsFrames() {
-        return false;
+        return client.keepsFrames();
     }
 
     @Override
     public boolean copy(final long wanted, final long target) {
-        final long found = get(wanted);
-        if (found != NOT_FOUND) {
-            OffHeap.copy(found, target, LatticeFrame.LENGTH);
-        }
-        return found != NOT_FOUND;
+        return client.copy(wanted, target);
     }
 
     /** {@inheritDoc} The frames are verified. */
     @Override
     public void fetch(final long digests, final int count, final Sink sink) {
-        reads.fetch(digests, count, sink);
+        client.fetch(digests, count, sink);
     }
 
     @Override
     public void expect(final long digests, final int stride, final int count) {
-        reads.expect(digests, stride, count);
+        client.expect(digests, stride, count);
     }
 
     @Override
     public void expectNode(final long node) {
-        reads.expectNode(Digest.read(node));
+        client.expectNode(node);
     }
 
     /**
@@ -398,25 +213,23 @@ public final class DistributedCAM implements RootedStore {
      */
     @Override
     public boolean contains(final long wanted) {
-        return upload.contains(Digest.read(wanted)) || upload.hasForgotten() && offerOne(wanted);
+        return client.contains(wanted);
     }
-
-    // ---- the rest
 
     /** Returns the number of frames that this object has offered. No node knows all frames of the network. */
     @Override
     public long frameCount() {
-        return upload.frameCount();
+        return client.frameCount();
     }
 
     /** Returns how many frames the nodes have requested, because they lacked them. The objects of {@link VenationNode#cam} share this count. */
     public long sentCount() {
-        return access.sentCount();
+        return client.sentCount();
     }
 
     /** Returns the fewest copies that the holders have confirmed for a put of this object. It is empty before the end of the first put. */
     public Optional<Stored> copies() {
-        return upload.copies();
+        return client.copies();
     }
 
     /**
@@ -429,18 +242,12 @@ public final class DistributedCAM implements RootedStore {
      * @throws IOException if this connection fails too. Call this method again with the next one.
      */
     public boolean endUploads(final DistributedCAM lost) throws IOException {
-        return lost.upload.endAll(access);
+        return client.endUploads(lost.client);
     }
 
     /** Ends an upload without a root. */
     @Override
     public void close() {
-        try {
-            upload.close();
-        } finally {
-            if (ownsAccess) {
-                access.close();
-            }
-        }
+        client.close();
     }
 }

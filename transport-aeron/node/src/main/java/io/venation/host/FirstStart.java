@@ -1,5 +1,8 @@
 package io.venation.host;
 
+import io.venation.host.internal.connection.NodeConnection;
+import io.venation.host.internal.runtime.Founding;
+import io.venation.host.internal.runtime.NodeFiles;
 import io.venation.node.Message;
 import io.venation.overlay.Member;
 import io.venation.overlay.Overlay;
@@ -32,7 +35,7 @@ final class FirstStart {
      * same options each time, so a node ignores the lines with which it has joined. It accepts a new line of its own network.
      */
     static Founding foundOrJoin(final NodeContext context) throws IOException {
-        final NodeDirectory directory = context.directory;
+        final NodeFiles directory = context.directory;
         final Founding known = directory.founding();
         if (known != null) {
             if (context.invitation != null
@@ -44,7 +47,7 @@ final class FirstStart {
         if (directory.hasOldNetwork()) {
             final String ifLost = ". If the old key was lost, restore "
                     + directory.keys().path().resolve("key.p12") + " from a copy instead";
-            if (Files.exists(directory.frames().resolve(KeptFrames.MARKER))) {
+            if (Files.exists(directory.frames().resolve(NodeFiles.FRAMES_MARKER))) {
                 throw new IOException(directory.path()
                         + " contains the frames of the old key, which a new node would delete. Join in another"
                         + " directory. Keep this one until `venation store verify` finds all files" + ifLost);
@@ -59,7 +62,7 @@ final class FirstStart {
             founding = requireNoOtherLedger(
                     directory, Founding.by(directory.keys().key().id().digest()));
             if (context.invitation != null) { // the guest is alone in a network of its own
-                ask(context, List.of(), NodeClient::work);
+                ask(context, List.of(), NodeConnection::work);
                 directory.entry(context.invitation);
             }
             if (directory.lastAddress() != null) { // a node of another network has run here
@@ -69,11 +72,11 @@ final class FirstStart {
             founding = ask(
                     context,
                     List.of(Permission.MEMBER),
-                    client -> requireNoOtherLedger(directory, client.join(context)));
+                    client -> requireNoOtherLedger(directory, join(client, context)));
             directory.forgetEntry();
             knowOnly(directory, List.of(inviter(context)));
         }
-        final Path marker = directory.frames().resolve(KeptFrames.MARKER);
+        final Path marker = directory.frames().resolve(NodeFiles.FRAMES_MARKER);
         if (Files.exists(marker)) { // its sweep is one of another ledger
             StoreFiles.PLAIN.replace(marker, ByteBuffer.allocate(0));
         }
@@ -82,13 +85,13 @@ final class FirstStart {
         return founding;
     }
 
-    private static boolean hasLostMembers(final NodeDirectory directory) throws IOException {
+    private static boolean hasLostMembers(final NodeFiles directory) throws IOException {
         return directory.entry() == null && directory.overlayState() == null;
     }
 
     /** Lets a node return to its network with a new line, for example after the others have forgotten it. */
     private static void joinAgain(final NodeContext context, final Founding known) throws IOException {
-        final NodeDirectory directory = context.directory;
+        final NodeFiles directory = context.directory;
         final IOException refusal =
                 new IOException(directory.path() + " contains a node that already belongs to a network. Start it"
                         + " without --join, or choose another directory for a new node");
@@ -98,7 +101,7 @@ final class FirstStart {
             throw refusal;
         }
         ask(context, List.of(Permission.MEMBER), client -> {
-            if (!client.join(context).equals(known)) {
+            if (!join(client, context).equals(known)) {
                 throw new IOException(refusal.getMessage() + ". If "
                         + directory.path().resolve("network") + " is damaged, restore it from a copy");
             }
@@ -112,8 +115,12 @@ final class FirstStart {
         directory.joinedAgainWith(context.invitation);
     }
 
+    private static Founding join(final NodeConnection client, final NodeContext context) throws IOException {
+        return client.join(context.invitation.secret(), context.usesStore, context.ledgerTrust);
+    }
+
     /** The node would take its old epochs and its provisional writes into the new network. */
-    private static Founding requireNoOtherLedger(final NodeDirectory directory, final Founding founding)
+    private static Founding requireNoOtherLedger(final NodeFiles directory, final Founding founding)
             throws IOException {
         if (directory.hasLedgerOfAnother(founding)) {
             throw new IOException(
@@ -127,7 +134,7 @@ final class FirstStart {
     }
 
     /** Replaces the known members. Those of an earlier network must not become members of this one. */
-    private static void knowOnly(final NodeDirectory directory, final List<Member> members) throws IOException {
+    private static void knowOnly(final NodeFiles directory, final List<Member> members) throws IOException {
         final List<Digest> ids = members.stream().map(Member::node).toList();
         directory.keys().changeTrusted(nodes -> {
             TrustedNodes changed = nodes;
@@ -154,12 +161,12 @@ final class FirstStart {
 
     /** A request to the node that has made the join line. */
     private interface Request<T> {
-        T run(NodeClient client) throws IOException;
+        T run(NodeConnection client) throws IOException;
     }
 
     private static <T> T ask(final NodeContext context, final List<Permission> permissions, final Request<T> request)
             throws IOException {
-        final NodeDirectory directory = context.directory;
+        final NodeFiles directory = context.directory;
         final Invitation invitation = context.invitation;
         final InetAddress source = invitation.isForGuests() // nobody connects to a guest, so it can listen on loopback
                 ? null
@@ -174,11 +181,11 @@ final class FirstStart {
         final String name = directory.entryName(invitation);
         final long startNs = System.nanoTime();
         while (true) {
-            try (NodeClient client = new NodeClient(source, invitation.address(), name, directory.keys())) {
+            try (NodeConnection client = new NodeConnection(source, invitation.address(), name, directory.keys())) {
                 final T answer = request.run(client);
                 directory.keys().changeTrusted(nodes -> nodes.find(member.id()) == null ? nodes.with(member) : nodes);
                 return answer;
-            } catch (final NodeClient.UnreachableException e) { // the member may be starting too
+            } catch (final NodeConnection.UnreachableException e) { // the member may be starting too
                 if (System.nanoTime() - startNs > JOIN_NS) {
                     throw e;
                 }

@@ -1,14 +1,10 @@
 package io.venation.host;
 
+import io.venation.host.internal.runtime.HostPort;
+import io.venation.host.internal.runtime.InvitationSecrets;
 import io.venation.security.NodeId;
-import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.concurrent.TimeUnit;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Lets new nodes join a network. Its text is the join line: {@code HOST:PORT/NODE/SECRET}, or {@code HOST:PORT/NODE} for the guests of a
@@ -24,14 +20,12 @@ import javax.crypto.spec.SecretKeySpec;
  * @param secret  20 bytes; none for guests.
  */
 public record Invitation(String address, NodeId node, byte[] secret) {
-    private static final int SECRET_LENGTH = 20;
-    private static final long HOUR_MS = TimeUnit.HOURS.toMillis(1);
-    private static final String ALGORITHM = "HmacSHA256";
 
     /** Checks the length of the secret. */
     public Invitation {
-        if (secret.length != SECRET_LENGTH && secret.length > 0) {
-            throw new IllegalArgumentException("secret.length=" + secret.length + ": must be 0 or " + SECRET_LENGTH);
+        if (secret.length != InvitationSecrets.SECRET_LENGTH && secret.length > 0) {
+            throw new IllegalArgumentException(
+                    "secret.length=" + secret.length + ": must be 0 or " + InvitationSecrets.SECRET_LENGTH);
         }
         secret = secret.clone();
     }
@@ -47,7 +41,7 @@ public record Invitation(String address, NodeId node, byte[] secret) {
         final String[] parts = line.strip().split("/", -1);
         try {
             if (parts.length == 2 || parts.length == 3 && !parts[2].isEmpty()) {
-                Peers.parse(parts[0]); // fails if it is no address
+                HostPort.parse(parts[0]); // fails if it is no address
                 return new Invitation(
                         parts[0], NodeId.parse(parts[1]), HexFormat.of().parseHex(parts.length == 2 ? "" : parts[2]));
             }
@@ -56,25 +50,6 @@ public record Invitation(String address, NodeId node, byte[] secret) {
         }
         throw new IllegalArgumentException(
                 "the join line is not complete. Copy the whole line that `venation node invite` prints on a member");
-    }
-
-    static byte[] secret(final byte[] key, final long endMs) {
-        final int hour = (int) Math.ceilDiv(endMs, HOUR_MS);
-        try {
-            final Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(key, ALGORITHM));
-            final ByteBuffer secret = ByteBuffer.allocate(SECRET_LENGTH).putInt(hour);
-            mac.update(secret.array(), 0, Integer.BYTES);
-            return secret.put(mac.doFinal(), 0, SECRET_LENGTH - Integer.BYTES).array();
-        } catch (final GeneralSecurityException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    /** Returns whether a secret was made with a key and has not ended. */
-    static boolean isValid(final byte[] secret, final byte[] key, final long nowMs) {
-        final long endMs = TimeUnit.HOURS.toMillis(ByteBuffer.wrap(secret).getInt());
-        return nowMs <= endMs && MessageDigest.isEqual(secret, secret(key, endMs));
     }
 
     /** Returns whether the invitation has no secret. A new node with it becomes a guest of a public network. */

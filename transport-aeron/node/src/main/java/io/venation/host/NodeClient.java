@@ -2,23 +2,16 @@ package io.venation.host;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.venation.codec.node.AdmittedDecoder;
 import io.venation.codec.node.BooleanType;
 import io.venation.codec.node.CreateLedgerEncoder;
-import io.venation.codec.node.FailureDecoder;
 import io.venation.codec.node.ForLedgerEncoder;
 import io.venation.codec.node.GetFrameEncoder;
 import io.venation.codec.node.GetResolvedStateEncoder;
 import io.venation.codec.node.GetStateEncoder;
 import io.venation.codec.node.GetStatusEncoder;
-import io.venation.codec.node.GetWorkEncoder;
-import io.venation.codec.node.JoinEncoder;
-import io.venation.codec.node.JoinedDecoder;
 import io.venation.codec.node.LedgerCreatedDecoder;
 import io.venation.codec.node.MembersReplacedDecoder;
-import io.venation.codec.node.MessageHeaderDecoder;
 import io.venation.codec.node.MessageHeaderEncoder;
-import io.venation.codec.node.ProveEncoder;
 import io.venation.codec.node.ProvisionalPutDecoder;
 import io.venation.codec.node.RecoverEncoder;
 import io.venation.codec.node.RecoveredDecoder;
@@ -26,14 +19,17 @@ import io.venation.codec.node.RemoveEncoder;
 import io.venation.codec.node.RemovedDecoder;
 import io.venation.codec.node.ReplaceMembersEncoder;
 import io.venation.codec.node.StateFrameDecoder;
-import io.venation.codec.node.StatusDecoder;
 import io.venation.codec.node.SubmitEncoder;
 import io.venation.codec.node.SubmitForReceiptEncoder;
 import io.venation.codec.node.SubmittedDecoder;
 import io.venation.codec.node.TellEncoder;
 import io.venation.codec.node.ToldDecoder;
-import io.venation.codec.node.WorkDecoder;
 import io.venation.frame.LatticeFrame;
+import io.venation.host.internal.connection.DigestCodec;
+import io.venation.host.internal.connection.LedgerTimeouts;
+import io.venation.host.internal.connection.NodeConnection;
+import io.venation.host.internal.connection.ProvisionalRequests;
+import io.venation.host.internal.connection.RequestCodec;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.CommandResult;
 import io.venation.ledger.CommitReceipt;
@@ -47,33 +43,16 @@ import io.venation.ledger.StateProof;
 import io.venation.node.Certificate;
 import io.venation.node.Payload;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
-import io.venation.security.ConnectionHandler;
-import io.venation.security.ConnectionKeys;
 import io.venation.security.KeyDirectory;
-import io.venation.security.KeyNumbers;
-import io.venation.security.MessageOutput;
 import io.venation.security.NodeId;
-import io.venation.security.SecureClient;
-import io.venation.session.ControlText;
 import io.venation.tree.TreeNodeLayout;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
-import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.SystemNanoClock;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.sbe.MessageDecoderFlyweight;
 import org.agrona.sbe.MessageEncoderFlyweight;
 
 /**
@@ -85,11 +64,6 @@ import org.agrona.sbe.MessageEncoderFlyweight;
  * <p>If data, a command, a key or a value is too long, the methods throw an {@link IllegalArgumentException}.
  */
 public final class NodeClient implements AutoCloseable {
-    static final String LOST = "the connection to the node was lost. Check that it runs, and try again";
-
-    /** Time for an answer, in addition to the deadline of a request. */
-    private static final long ANSWER_MS = 10_000;
-
     /**
      * The result of {@link #tell}.
      *
@@ -118,9 +92,6 @@ public final class NodeClient implements AutoCloseable {
      */
     public record RecoveryPlan(long height, long timeMs, List<NodeId> members, List<NodeId> lost) {}
 
-    /** The work that makes a stranger a guest of a public network: see {@link io.venation.guest.ProofOfWork}. */
-    record Work(Digest network, Digest beacon, long day) {}
-
     /**
      * Describes the provisional writes that a node knows.
      *
@@ -130,96 +101,18 @@ public final class NodeClient implements AutoCloseable {
      */
     public record ProvisionalEntries(int waitingCount, NavigableMap<byte[], byte[]> values) {}
 
-    /** Reports that no connection is possible now. Another attempt can succeed. */
-    static final class UnreachableException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        UnreachableException(final String message) {
-            super(message);
-        }
-    }
-
-    /** Contains a failure that the node has reported. */
-    private static final class ReportedException extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        ReportedException(final String message) {
-            super(message);
-        }
-    }
-
-    /** Passes answers to the thread that waits for them. */
-    private static final class Answers implements ConnectionHandler {
-        /** Contains a {@link MessageOutput}, then messages, and an exception if the connection is lost or has ended. */
-        private final BlockingQueue<Object> events = new LinkedBlockingQueue<>();
-
-        @Override
-        public KeyNumbers onConnect(final ConnectionKeys keys) {
-            return Peers.NO_DATAGRAMS;
-        }
-
-        @Override
-        public void onReady(final ConnectionKeys keys, final KeyNumbers numbers) {
-            // messages need no keys of their own
-        }
-
-        @Override
-        public void onOpen(final MessageOutput output) {
-            events.add(output);
-        }
-
-        @Override
-        public void onMessage(final DirectBuffer message, final int length) {
-            final byte[] copy = new byte[length];
-            message.getBytes(0, copy);
-            events.add(copy);
-        }
-
-        @Override
-        public void onLost() {
-            events.add(new UnreachableException(LOST));
-        }
-
-        @Override
-        public void onEnd(final String reason, final boolean isTemporary) {
-            final String text = reason == null ? "the node has closed the connection" : reason;
-            events.add(isTemporary ? new UnreachableException(text) : new IOException(text));
-        }
-
-        private <T> T next(final Class<T> type, final long timeoutMs) throws IOException {
-            final Object event;
-            try {
-                event = events.poll(timeoutMs, TimeUnit.MILLISECONDS);
-            } catch (final InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException();
-            }
-            if (type.isInstance(event)) {
-                return type.cast(event);
-            }
-            throw event instanceof final IOException failure
-                    ? failure
-                    : new UnreachableException("the node does not answer. Check that it runs, and try again");
-        }
-    }
-
-    private final Answers answers = new Answers();
-    private final SecureClient client;
-    private final MessageOutput output;
+    private final NodeConnection connection;
     /** See {@link #selectLedger}. */
     private String ledger;
     /** The members that have signed the last receipt of the selected ledger, or null. */
     private EpochHistory history;
 
-    NodeClient(final InetAddress source, final String address, final String node, final KeyDirectory keys)
-            throws IOException {
-        client = Peers.connect(source, address, node, keys, answers, SystemNanoClock.INSTANCE);
-        try {
-            output = answers.next(MessageOutput.class, ANSWER_MS);
-        } catch (final IOException e) {
-            client.close();
-            throw e;
-        }
+    private NodeClient(final NodeConnection connection) {
+        this.connection = connection;
+    }
+
+    NodeConnection connection() {
+        return connection;
     }
 
     /**
@@ -233,7 +126,7 @@ public final class NodeClient implements AutoCloseable {
      */
     public static NodeClient connect(final String address, final String node, final KeyDirectory keys)
             throws IOException {
-        return new NodeClient(null, address, node, keys);
+        return new NodeClient(new NodeConnection(null, address, node, keys));
     }
 
     /** The node would end the connection after a longer argument. */
@@ -241,12 +134,6 @@ public final class NodeClient implements AutoCloseable {
         if (bytes.length > limit) {
             throw new IllegalArgumentException(name + ".length=" + bytes.length + ": must be at most " + limit);
         }
-    }
-
-    /** Sends a request. */
-    private void send(final BiFunction<MutableDirectBuffer, MessageHeaderEncoder, MessageEncoderFlyweight> request)
-            throws IOException {
-        output.send(Requests.encode(request));
     }
 
     /**
@@ -264,78 +151,15 @@ public final class NodeClient implements AutoCloseable {
             final BiFunction<MutableDirectBuffer, MessageHeaderEncoder, MessageEncoderFlyweight> request)
             throws IOException {
         if (ledger == null) {
-            send(request);
+            connection.send(request);
             return;
         }
         final byte[] name = ledger.getBytes(UTF_8);
-        final byte[] content = Requests.encode(request);
-        send((buffer, header) -> new ForLedgerEncoder()
+        final byte[] content = RequestCodec.encode(request);
+        connection.send((buffer, header) -> new ForLedgerEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .putName(name, 0, name.length)
                 .putRequest(content, 0, content.length));
-    }
-
-    /** Waits for an answer with the template of the decoder. Returns the decoder, which wraps the answer. */
-    private <T extends MessageDecoderFlyweight> T answer(final T decoder, final long timeoutMs) throws IOException {
-        final UnsafeBuffer message;
-        try {
-            message = new UnsafeBuffer(answers.next(byte[].class, timeoutMs));
-        } catch (final IOException e) {
-            client.close(); // otherwise the next request could get this answer
-            throw e;
-        }
-        final MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(message, 0);
-        if (header.templateId() == FailureDecoder.TEMPLATE_ID) {
-            throw new ReportedException(text(new FailureDecoder().wrapAndApplyHeader(message, 0, header)));
-        }
-        if (header.templateId() != decoder.sbeTemplateId()) {
-            throw new IOException("the node has sent an unexpected answer. Does it run another version?");
-        }
-        decoder.wrap(message, MessageHeaderDecoder.ENCODED_LENGTH, header.blockLength(), header.version());
-        return decoder;
-    }
-
-    static String text(final FailureDecoder failure) {
-        final byte[] reason =
-                new byte[Math.clamp(failure.reasonLength(), 0, failure.buffer().capacity())];
-        failure.getReason(reason, 0, reason.length);
-        return new String(reason, UTF_8);
-    }
-
-    /** Asks for admission to the network of the node, and returns how it began. */
-    synchronized Founding join(final NodeContext context) throws IOException {
-        final byte[] secret = context.invitation.secret();
-        send((buffer, header) -> new JoinEncoder()
-                .wrapAndApplyHeader(buffer, 0, header)
-                .putSecret(secret, 0, secret.length)
-                .usesStore(context.usesStore ? BooleanType.T : BooleanType.F)
-                .trustsNobody(context.ledgerTrust == Epoch.Trust.NOBODY ? BooleanType.T : BooleanType.F));
-        final JoinedDecoder decoder = answer(new JoinedDecoder(), ANSWER_MS);
-        return new Founding(digest(decoder::getFounder), digest(decoder::getNonce));
-    }
-
-    /** Asks for the work that makes this node a guest. */
-    synchronized Work work() throws IOException {
-        send((buffer, header) -> new GetWorkEncoder().wrapAndApplyHeader(buffer, 0, header));
-        final WorkDecoder work = answer(new WorkDecoder(), ANSWER_MS);
-        return new Work(digest(work::getNetwork), digest(work::getBeacon), work.day());
-    }
-
-    /** Reads a digest that is a field of a message. */
-    static Digest digest(final ControlText.Getter getter) {
-        final byte[] digest = new byte[ReceiptLayout.DIGEST_LENGTH];
-        getter.get(digest, 0, digest.length);
-        return Digest.read(digest, 0);
-    }
-
-    /** Shows a proof of work, so that this node becomes a guest. */
-    synchronized void prove(final Digest beacon, final long nonce) throws IOException {
-        final byte[] bytes = FrameMessages.encode(List.of(beacon));
-        send((buffer, header) -> new ProveEncoder()
-                .wrapAndApplyHeader(buffer, 0, header)
-                .putBeacon(bytes, 0, bytes.length)
-                .nonce(nonce));
-        answer(new AdmittedDecoder(), ANSWER_MS);
     }
 
     /**
@@ -346,21 +170,7 @@ public final class NodeClient implements AutoCloseable {
      */
     public synchronized String status() throws IOException {
         sendToLedger((buffer, header) -> new GetStatusEncoder().wrapAndApplyHeader(buffer, 0, header));
-        return new String(answerInParts(ANSWER_MS), UTF_8);
-    }
-
-    /** Waits for an answer in parts. */
-    private byte[] answerInParts(final long timeoutMs) throws IOException {
-        final ByteArrayOutputStream text = new ByteArrayOutputStream();
-        boolean isLast;
-        do {
-            final StatusDecoder part = answer(new StatusDecoder(), timeoutMs);
-            isLast = part.isLast() == BooleanType.T;
-            final byte[] bytes = new byte[part.textLength()];
-            part.getText(bytes, 0, bytes.length);
-            text.write(bytes);
-        } while (!isLast);
-        return text.toByteArray();
+        return new String(connection.answerInParts(NodeConnection.ANSWER_MS), UTF_8);
     }
 
     /**
@@ -373,11 +183,11 @@ public final class NodeClient implements AutoCloseable {
      */
     public synchronized Delivery tell(final byte[] data, final int deadlineMs) throws IOException {
         requireLength("data", data, Payload.LENGTH_LIMIT);
-        send((buffer, header) -> new TellEncoder()
+        connection.send((buffer, header) -> new TellEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .deadlineMs(deadlineMs)
                 .putData(data, 0, data.length));
-        final ToldDecoder told = answer(new ToldDecoder(), deadlineMs + ANSWER_MS);
+        final ToldDecoder told = connection.answer(new ToldDecoder(), deadlineMs + NodeConnection.ANSWER_MS);
         final int liveCount = (int) told.liveCount();
         final int deliveredCount = (int) told.deliveredCount();
         final long durationNs = told.durationNs();
@@ -393,10 +203,10 @@ public final class NodeClient implements AutoCloseable {
      * @throws IOException if the node does not answer, does not allow it, or does not know the other node.
      */
     public synchronized void remove(final NodeId node) throws IOException {
-        final byte[] id = FrameMessages.encode(List.of(node.digest()));
-        send((buffer, header) ->
+        final byte[] id = DigestCodec.encode(List.of(node.digest()));
+        connection.send((buffer, header) ->
                 new RemoveEncoder().wrapAndApplyHeader(buffer, 0, header).putNode(id, 0, id.length));
-        answer(new RemovedDecoder(), ANSWER_MS);
+        connection.answer(new RemovedDecoder(), NodeConnection.ANSWER_MS);
     }
 
     /**
@@ -411,7 +221,7 @@ public final class NodeClient implements AutoCloseable {
         sendToLedger((buffer, header) -> new GetStateEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .isLatest(isLatest ? BooleanType.T : BooleanType.F));
-        return checkedState(Requests.LEDGER_MS + ANSWER_MS);
+        return checkedState(LedgerTimeouts.LEDGER_MS + NodeConnection.ANSWER_MS);
     }
 
     /**
@@ -431,7 +241,8 @@ public final class NodeClient implements AutoCloseable {
                 .wrapAndApplyHeader(buffer, 0, header)
                 .isPrefix(isPrefix ? BooleanType.T : BooleanType.F)
                 .putKey(key, 0, key.length));
-        return checkedState(3 * Requests.LEDGER_MS + ANSWER_MS); // a state, the transactions, and another state
+        return checkedState(3 * LedgerTimeouts.LEDGER_MS
+                + NodeConnection.ANSWER_MS); // a state, the transactions, and another state
     }
 
     /**
@@ -451,14 +262,15 @@ public final class NodeClient implements AutoCloseable {
     /** Lets the node create a named ledger, see {@link VenationNode#createLedger}. */
     public synchronized int createLedger(final String name, final List<NodeId> members, final Epoch.Trust trust)
             throws IOException {
-        final byte[] ids = Requests.bytes(members);
+        final byte[] ids = RequestCodec.bytes(members);
         final byte[] text = name.getBytes(UTF_8);
-        send((buffer, header) -> new CreateLedgerEncoder()
+        connection.send((buffer, header) -> new CreateLedgerEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .trustsNobody(trust == Epoch.Trust.NOBODY ? BooleanType.T : BooleanType.F)
                 .putNodes(ids, 0, ids.length)
                 .putName(text, 0, text.length));
-        return answer(new LedgerCreatedDecoder(), Requests.MEMBERS_MS + ANSWER_MS)
+        return connection
+                .answer(new LedgerCreatedDecoder(), LedgerTimeouts.MEMBERS_MS + NodeConnection.ANSWER_MS)
                 .missingCount();
     }
 
@@ -468,7 +280,7 @@ public final class NodeClient implements AutoCloseable {
                 .wrapAndApplyHeader(buffer, 0, header)
                 .putCommand(command, 0, command.length));
         try {
-            return CommitReceipt.parse(answerInParts(timeoutMs));
+            return CommitReceipt.parse(connection.answerInParts(timeoutMs));
         } catch (final IllegalArgumentException e) {
             throw new IOException("the node has sent a wrong receipt: " + e.getMessage(), e);
         }
@@ -476,7 +288,7 @@ public final class NodeClient implements AutoCloseable {
 
     private StateProof checkedState(final long timeoutMs) throws IOException {
         try {
-            final StateProof proof = StateProof.parse(answerInParts(timeoutMs));
+            final StateProof proof = StateProof.parse(connection.answerInParts(timeoutMs));
             proof.check();
             return proof;
         } catch (final IllegalArgumentException e) {
@@ -492,11 +304,12 @@ public final class NodeClient implements AutoCloseable {
      * @throws UncheckedIOException if the node does not answer, does not allow it, or cannot find the frame.
      */
     public synchronized byte[] frame(final Digest digest) {
-        final byte[] bytes = FrameMessages.encode(List.of(digest));
+        final byte[] bytes = DigestCodec.encode(List.of(digest));
         try {
             sendToLedger((buffer, header) ->
                     new GetFrameEncoder().wrapAndApplyHeader(buffer, 0, header).putDigest(bytes, 0, bytes.length));
-            final StateFrameDecoder answer = answer(new StateFrameDecoder(), Requests.LEDGER_MS + ANSWER_MS);
+            final StateFrameDecoder answer =
+                    connection.answer(new StateFrameDecoder(), LedgerTimeouts.LEDGER_MS + NodeConnection.ANSWER_MS);
             final byte[] frame = new byte[LatticeFrame.LENGTH];
             answer.getFrame(frame, 0, frame.length);
             if (!Digest.of(frame).equals(digest)) {
@@ -521,7 +334,8 @@ public final class NodeClient implements AutoCloseable {
         requireLength("command", command, Ledger.COMMAND_LIMIT);
         sendToLedger((buffer, header) ->
                 new SubmitEncoder().wrapAndApplyHeader(buffer, 0, header).putCommand(command, 0, command.length));
-        final SubmittedDecoder submitted = answer(new SubmittedDecoder(), Requests.LEDGER_MS + ANSWER_MS);
+        final SubmittedDecoder submitted =
+                connection.answer(new SubmittedDecoder(), LedgerTimeouts.LEDGER_MS + NodeConnection.ANSWER_MS);
         final byte[] result = new byte[submitted.resultLength()];
         submitted.getResult(result, 0, result.length);
         return new Submission(
@@ -540,7 +354,7 @@ public final class NodeClient implements AutoCloseable {
         final long startNs = System.nanoTime();
         CommitReceipt receipt = null;
         try {
-            receipt = submitForReceipt(command, Requests.LEDGER_MS + ANSWER_MS);
+            receipt = submitForReceipt(command, LedgerTimeouts.LEDGER_MS + NodeConnection.ANSWER_MS);
             final long durationNs = System.nanoTime() - startNs;
             final CommandResult applied = receipt.applied();
             if (!Arrays.equals(applied.command(), command)
@@ -551,8 +365,8 @@ public final class NodeClient implements AutoCloseable {
                     new Outcome(applied.height(), applied.index(), applied.result(), receipt), durationNs);
         } catch (final IOException e) {
             if (receipt == null
-                    && e instanceof ReportedException
-                    && !e.getMessage().contains(Requests.LATE_EFFECT)) {
+                    && e instanceof NodeConnection.ReportedException
+                    && !e.getMessage().contains(LedgerTimeouts.LATE_EFFECT)) {
                 throw e;
             }
             throw new IOException(
@@ -585,7 +399,8 @@ public final class NodeClient implements AutoCloseable {
             requireLength("value", value, TreeNodeLayout.MAX_VALUE_LENGTH);
         }
         sendToLedger((buffer, header) -> ProvisionalRequests.put(buffer, header, key, value));
-        return (int) answer(new ProvisionalPutDecoder(), Requests.LEDGER_MS + ANSWER_MS)
+        return (int) connection
+                .answer(new ProvisionalPutDecoder(), LedgerTimeouts.LEDGER_MS + NodeConnection.ANSWER_MS)
                 .nodeCount();
     }
 
@@ -598,7 +413,7 @@ public final class NodeClient implements AutoCloseable {
     public synchronized ProvisionalEntries provisional(final byte... prefix) throws IOException {
         requireLength("prefix", prefix, TreeNodeLayout.MAX_KEY_LENGTH);
         sendToLedger((buffer, header) -> ProvisionalRequests.get(buffer, header, prefix));
-        return ProvisionalRequests.decode(answerInParts(ANSWER_MS));
+        return ProvisionalRequests.decode(connection.answerInParts(NodeConnection.ANSWER_MS), ProvisionalEntries::new);
     }
 
     /**
@@ -612,12 +427,13 @@ public final class NodeClient implements AutoCloseable {
      *                     do not begin.
      */
     public synchronized int replaceMembers(final List<NodeId> nodes, final Epoch.Trust trust) throws IOException {
-        final byte[] ids = Requests.bytes(nodes);
+        final byte[] ids = RequestCodec.bytes(nodes);
         sendToLedger((buffer, header) -> new ReplaceMembersEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .trustsNobody(trust == Epoch.Trust.NOBODY ? BooleanType.T : BooleanType.F)
                 .putNodes(ids, 0, ids.length));
-        return answer(new MembersReplacedDecoder(), Requests.MEMBERS_MS + ANSWER_MS)
+        return connection
+                .answer(new MembersReplacedDecoder(), LedgerTimeouts.MEMBERS_MS + NodeConnection.ANSWER_MS)
                 .missingCount();
     }
 
@@ -632,21 +448,22 @@ public final class NodeClient implements AutoCloseable {
      *                     do not begin.
      */
     public synchronized RecoveryPlan recover(final List<NodeId> nodes, final boolean isConfirmed) throws IOException {
-        final byte[] ids = Requests.bytes(nodes);
+        final byte[] ids = RequestCodec.bytes(nodes);
         sendToLedger((buffer, header) -> new RecoverEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .isConfirmed(isConfirmed ? BooleanType.T : BooleanType.F)
                 .putNodes(ids, 0, ids.length));
-        final RecoveredDecoder answer = answer(new RecoveredDecoder(), Requests.MEMBERS_MS + ANSWER_MS);
+        final RecoveredDecoder answer =
+                connection.answer(new RecoveredDecoder(), LedgerTimeouts.MEMBERS_MS + NodeConnection.ANSWER_MS);
         final byte[] members = new byte[answer.membersLength()];
         answer.getMembers(members, 0, members.length);
         final byte[] lost = new byte[answer.lostLength()];
         answer.getLost(lost, 0, lost.length);
-        return new RecoveryPlan(answer.height(), answer.timeMs(), Requests.ids(members), Requests.ids(lost));
+        return new RecoveryPlan(answer.height(), answer.timeMs(), RequestCodec.ids(members), RequestCodec.ids(lost));
     }
 
     @Override
     public void close() {
-        client.close();
+        connection.close();
     }
 }

@@ -2,6 +2,8 @@ package io.venation.host;
 
 import io.venation.cam.ShardMap;
 import io.venation.guest.ProofOfWork;
+import io.venation.host.internal.runtime.HostPort;
+import io.venation.host.internal.runtime.NodeFiles;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.StateMachine;
 import io.venation.overlay.Member;
@@ -21,7 +23,7 @@ public final class NodeContext {
     /** The address at which a node listens by default. */
     public static final String DEFAULT_ADDRESS = "127.0.0.1:40920";
 
-    final NodeDirectory directory;
+    final NodeFiles directory;
     String listen = DEFAULT_ADDRESS;
     String address;
     String zone = "";
@@ -55,7 +57,7 @@ public final class NodeContext {
      * @param directory contains what the node must remember.
      */
     public NodeContext(final NodeDirectory directory) {
-        this.directory = directory;
+        this.directory = directory.files();
     }
 
     /**
@@ -71,7 +73,7 @@ public final class NodeContext {
 
     /** Returns the address at which the node listens. */
     InetSocketAddress listenAddress() throws IOException {
-        final InetSocketAddress address = Peers.parse(listen);
+        final InetSocketAddress address = HostPort.parse(listen);
         return new InetSocketAddress(InetAddress.getByName(address.getHostString()), address.getPort());
     }
 

@@ -1,6 +1,7 @@
 package io.venation.host;
 
 import io.venation.cam.ShardStatus;
+import io.venation.host.internal.store.NetworkStore;
 import io.venation.metrics.Metric;
 import io.venation.metrics.Metrics;
 import io.venation.metrics.Samples;
@@ -51,7 +52,7 @@ public record NodeMetrics(VenationNode node) implements Metrics.Source {
         roundTripsNs.forEach(
                 (address, ns) -> samples.add(Metric.ROUND_TRIP_SECONDS, Map.of(Samples.PEER, address), ns / 1e9));
         final StoreStatus store = status.stored();
-        if (store != null && store != StoreStatus.UNKNOWN) { // its zeros would reset the counter
+        if (store != null && store != NetworkStore.UNKNOWN_STATUS) { // its zeros would reset the counter
             samples.add(Metric.STORE_FRAMES, store.frameCount());
             samples.add(Metric.STORE_COPIED_FRAMES_TOTAL, store.receivedCount());
             for (final ShardStatus shard : store.shards()) {

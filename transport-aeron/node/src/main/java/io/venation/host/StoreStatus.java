@@ -3,7 +3,6 @@ package io.venation.host;
 import io.venation.cam.ShardMap;
 import io.venation.cam.ShardStatus;
 import io.venation.receipt.Digest;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,8 +30,4 @@ public record StoreStatus(
         Map<Digest, DiskUsage> disks,
         SortedMap<Integer, Long> losses,
         Set<Digest> drained,
-        long graceMs) {
-    /** Stands for a store that does not answer. */
-    static final StoreStatus UNKNOWN =
-            new StoreStatus(0, 0, 0, null, List.of(), Map.of(), Collections.emptySortedMap(), Set.of(), 0);
-}
+        long graceMs) {}

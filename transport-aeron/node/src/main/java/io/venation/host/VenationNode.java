@@ -4,6 +4,31 @@ import io.venation.cam.SnapshotNames;
 import io.venation.cam.StoreLedger;
 import io.venation.frame.JvmFlags;
 import io.venation.host.NodeContext.Broadcast;
+import io.venation.host.internal.cluster.ClusterSite;
+import io.venation.host.internal.cluster.ClusterStreams;
+import io.venation.host.internal.cluster.NodeChannels;
+import io.venation.host.internal.connection.AnswerSender;
+import io.venation.host.internal.connection.KnownMembers;
+import io.venation.host.internal.connection.LocalNode;
+import io.venation.host.internal.connection.Peers;
+import io.venation.host.internal.connection.RequestCodec;
+import io.venation.host.internal.guest.GuestAdmission;
+import io.venation.host.internal.guest.Visitor;
+import io.venation.host.internal.ledger.HostedLedger;
+import io.venation.host.internal.ledger.LedgerMessages;
+import io.venation.host.internal.ledger.LedgerResources;
+import io.venation.host.internal.ledger.NamedLedgers;
+import io.venation.host.internal.request.NodeOperations;
+import io.venation.host.internal.request.Requests;
+import io.venation.host.internal.runtime.Founding;
+import io.venation.host.internal.runtime.KeySigner;
+import io.venation.host.internal.runtime.NodeFiles;
+import io.venation.host.internal.runtime.NodeThread;
+import io.venation.host.internal.runtime.ProtocolHost;
+import io.venation.host.internal.store.FrameMessages;
+import io.venation.host.internal.store.NetworkStore;
+import io.venation.host.internal.store.StoreAccess;
+import io.venation.host.internal.store.StoreClient;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerDefinition;
@@ -37,6 +62,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -51,13 +77,13 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node of a network. It finds the other nodes, and broadcasts data with a proof of delivery. It authenticates and
  * encrypts all connections, on loopback too. Thread-safe.
  */
 public final class VenationNode implements AutoCloseable {
-    static final String OVERLAY = "overlay";
     private static final long IDLE_CHECK_MS = 10_000;
     private static final long START_MS = 10_000;
     private static final int RECENT_LIMIT = 32;
@@ -66,7 +92,7 @@ public final class VenationNode implements AutoCloseable {
             "the members of the ledger do not trust each other, so this network has no store. Start the node without --store";
 
     private final NodeContext context;
-    private final NodeDirectory directory;
+    private final NodeFiles directory;
     private final AutoCloseable lock;
     private final Digest id;
     private final Founding founding;
@@ -82,6 +108,7 @@ public final class VenationNode implements AutoCloseable {
     private final SecureListener listener;
     private final NodeChannels channels;
     private final String address;
+    private final LocalNode local;
     private final ErrorHandler errors;
     private final AtomicLong problemNs = new AtomicLong(clock.nanoTime() - PROBLEM_NS);
 
@@ -100,9 +127,14 @@ public final class VenationNode implements AutoCloseable {
     private final Deque<NodeStatus.Received> recent = new ArrayDeque<>();
     private volatile List<Digest> neighbours = List.of();
     /** Null if the node has none. */
-    private volatile ClusterLedger ledger;
+    private volatile HostedLedger ledger;
     /** Null if the main ledger has another state machine than that of {@link NodeContext#ledger()}. */
     private volatile NamedLedgers named;
+    /** The same ledgers, as the application uses them. */
+    private volatile ClusterLedger publicLedger;
+
+    private volatile Transactions transactions;
+    private final Map<String, ClusterLedger> publicNamed = new ConcurrentHashMap<>();
     /** Null if the node does not use it. */
     private volatile NetworkStore store;
     /** Null if the node admits no guests. */
@@ -131,8 +163,7 @@ public final class VenationNode implements AutoCloseable {
         final InetAddress source = NodeContext.sourceAddress(listen);
         thread = new NodeThread("node", this::publishMembers, errors);
         peers = new Peers(
-                id, keys, datagramKeys, members::isMember, source, this::addressOf, thread, this::decode, clock);
-        requests = new Requests(this, directory, epochClock);
+                id, keys, datagramKeys, members::isMember, source, members::addressOf, thread, this::decode, clock);
         listener = SecureListener.open(
                 listen,
                 keys,
@@ -140,10 +171,15 @@ public final class VenationNode implements AutoCloseable {
                 clock,
                 node -> isGuest(node) ? GuestAdmission.CLIENT_LIMIT : SecureListener.CLIENT_LIMIT);
         channels = new NodeChannels(
-                datagramKeys, key.id(), new InetSocketAddress(listen.getAddress(), listener.port()), this::addressOf);
+                datagramKeys,
+                key.id(),
+                new InetSocketAddress(listen.getAddress(), listener.port()),
+                members::addressOf);
         address = context.address != null
                 ? context.address
                 : context.listen.substring(0, context.listen.lastIndexOf(':') + 1) + listener.port();
+        local = new LocalNode(id, address, network, members, this::onProblem);
+        requests = new Requests(new Operations(), local, directory, founding, epochClock);
         host = new ProtocolHost(
                 new ProtocolHost.Node(
                         id,
@@ -154,7 +190,7 @@ public final class VenationNode implements AutoCloseable {
                         epochClock,
                         new SecureRandom(),
                         errors),
-                OVERLAY,
+                NodeFiles.OVERLAY,
                 codec,
                 peers::send);
     }
@@ -239,21 +275,27 @@ public final class VenationNode implements AutoCloseable {
                 ? frames -> new StoreLedger(frames, network, founding.founder())
                 : context.applications;
         if (applications != null) {
-            ledger = ClusterLedger.launch(this, peers, directory, applications, () -> neighbours, errors);
+            final Consumer<String> warnings = LoggerFactory.getLogger(ClusterLedger.class)::warn;
+            final LedgerResources shared =
+                    LedgerResources.launch(peers, channels, () -> neighbours, errors, warnings, context.usesStore);
+            ledger = HostedLedger.launch(shared, directory, founding, applications);
+            publicLedger = new ClusterLedger(ledger);
             if (context.choosesLedgerMembers) {
-                ledger.chooseMembers(this::zoneOf, members::isRemoved, context.ledgerTrust);
+                ledger.members().chooseMembers(members::zoneOf, members::isRemoved, context.ledgerTrust);
             }
         }
         if (context.usesLedger) {
             named = new NamedLedgers(ledger, directory.keys().key(), errors);
+            transactions = new Transactions(named.transactions());
             named.poll();
         }
         if (context.usesStore) {
             store = NetworkStore.launch(
-                    this,
+                    local,
                     peers,
                     directory,
                     ledger,
+                    () -> admission,
                     TimeUnit.MILLISECONDS.toNanos(context.graceMs),
                     TimeUnit.MILLISECONDS.toNanos(context.connectMs),
                     errors);
@@ -265,7 +307,7 @@ public final class VenationNode implements AutoCloseable {
         ledgerStarted.countDown();
         final Invitation entry = directory.entry();
         if (entry != null) {
-            visitor = new Visitor(entry, directory, id, context.proofBits, errors);
+            visitor = new Visitor(entry, directory, id, context.proofBits, LowPriority::begin, errors);
         }
     }
 
@@ -278,13 +320,8 @@ public final class VenationNode implements AutoCloseable {
                         .toList();
     }
 
-    /** Returns the guests of this node; null if it admits none. */
-    GuestAdmission admission() {
-        return admission;
-    }
-
     /** Returns whether a node is a guest of this one, and no member of the network. */
-    boolean isGuest(final TrustedNode node) {
+    private boolean isGuest(final TrustedNode node) {
         final GuestAdmission current = admission;
         return current != null && current.isGuest(node.id()) && !members.isKnown(node);
     }
@@ -298,33 +335,8 @@ public final class VenationNode implements AutoCloseable {
     private void publishMembers() {
         if (overlay != null) {
             neighbours = List.copyOf(overlay.neighbours().keySet());
-            publish(overlay.members());
+            members.publish(overlay.members());
         }
-    }
-
-    /** Replaces the known nodes. */
-    void publish(final List<Member> all) {
-        members.publish(all);
-    }
-
-    /** Returns the address of a node, or null if it is unknown or removed. */
-    String addressOf(final Digest node) {
-        return members.addressOf(node);
-    }
-
-    /** Returns whether another node runs, as far as this one knows. */
-    boolean isAlive(final Digest node) {
-        return members.isAlive(node);
-    }
-
-    /** Returns whether a node has been removed from the network. */
-    boolean isRemoved(final Digest node) {
-        return members.isRemoved(node);
-    }
-
-    /** Returns the zone of a node, or nothing. */
-    String zoneOf(final Digest node) {
-        return members.zoneOf(node);
     }
 
     /** Decodes a message of any connection, as {@link Peers.Input} describes. */
@@ -346,7 +358,7 @@ public final class VenationNode implements AutoCloseable {
         }
         final GuestAdmission current = admission;
         if (current != null
-                && Requests.isRequest(message)
+                && RequestCodec.isRequest(message)
                 && !members.isKnown(from)
                 && current.answer(from, output, message, length)) {
             return null;
@@ -355,7 +367,7 @@ public final class VenationNode implements AutoCloseable {
             receiveForStore(from, output, message, length);
             return null;
         }
-        if (Requests.isRequest(message)) {
+        if (RequestCodec.isRequest(message)) {
             return requests.decode(from, output, new UnsafeBuffer(message, 0, length));
         }
         final Digest node = from.id().digest();
@@ -400,9 +412,9 @@ public final class VenationNode implements AutoCloseable {
                 : directory.keys().refusal(from.id(), FrameMessages.permission(message));
         if (refusal != null) {
             onProblem(refusal);
-            Requests.fail(output, "the node does not allow this. It has printed the command that allows it");
+            AnswerSender.fail(output, "the node does not allow this. It has printed the command that allows it");
         } else if (store == null) {
-            Requests.fail(
+            AnswerSender.fail(
                     output,
                     "the node does not use the store of the network. Start it with --store: venation node start --store");
         } else {
@@ -464,6 +476,51 @@ public final class VenationNode implements AutoCloseable {
         }
     }
 
+    /** Carries out the requests of users. */
+    private final class Operations implements NodeOperations {
+        @Override
+        public String refusal(final boolean wantsStore, final boolean trustsNobody) {
+            if (wantsStore && (context.ledgerTrust == Epoch.Trust.NOBODY || ledger != null && ledger.trustsNobody())) {
+                return NO_STORE;
+            }
+            return trustsNobody && context.usesStore
+                    ? "this network has a store, so the members of its ledger must trust each other. Start the node without --trust"
+                            + " nobody"
+                    : null;
+        }
+
+        @Override
+        public String status() {
+            return status(ledger);
+        }
+
+        @Override
+        public String status(final HostedLedger selected) {
+            return context.statusFormat.apply(VenationNode.this.status(selected).join());
+        }
+
+        @Override
+        public CompletableFuture<NodeClient.Delivery> broadcast(final byte[] data, final long deadlineMs) {
+            return VenationNode.this.broadcast(data, deadlineMs);
+        }
+
+        @Override
+        public CompletableFuture<String> remove(final Digest node) {
+            return VenationNode.this.remove(node);
+        }
+
+        @Override
+        public HostedLedger startedLedger() throws IOException {
+            await(ledgerStarted);
+            return ledger;
+        }
+
+        @Override
+        public NamedLedgers namedLedgers() throws IOException {
+            return VenationNode.this.namedLedgers();
+        }
+    }
+
     /**
      * Returns why the node can no longer take part in the network. The caller then closes it.
      *
@@ -486,7 +543,7 @@ public final class VenationNode implements AutoCloseable {
 
     /** Returns whether a node keeps a ledger whose members do not trust each other. Other nodes must not remove it from the network. */
     boolean isProtected(final Digest node) {
-        return ledger != null && ledger.isProtected(node);
+        return ledger != null && ledger.members().isProtected(node);
     }
 
     /** Returns why a user cannot remove a node from the network, or null if the main ledger does not need the node. */
@@ -503,37 +560,26 @@ public final class VenationNode implements AutoCloseable {
 
     private boolean losesMajority(final Epoch epoch, final Digest removed) {
         final long remaining = epoch.members().stream()
-                .filter(member -> !member.equals(removed) && (member.equals(id) || isAlive(member)))
+                .filter(member -> !member.equals(removed) && (member.equals(id) || members.isAlive(member)))
                 .count();
         return epoch.members().contains(removed)
                 && 2 * remaining <= epoch.members().size();
     }
 
     /** Returns the main ledger and the named ones. */
-    private Stream<ClusterLedger> ledgers() {
+    private Stream<HostedLedger> ledgers() {
         return Stream.concat(Stream.ofNullable(ledger), named == null ? Stream.empty() : named.all());
     }
 
     /** Returns what all ledgers know about other nodes. */
-    private Map<Digest, String> ofAllLedgers(final Function<ClusterLedger, Map<Digest, String>> findings) {
+    private Map<Digest, String> ofAllLedgers(final Function<HostedLedger, Map<Digest, String>> findings) {
         final Map<Digest, String> all = new HashMap<>();
         ledgers().map(findings).forEach(found -> found.forEach(all::putIfAbsent));
         return all;
     }
 
-    /** Returns why a new node cannot join the network with its options, or null. */
-    String refusal(final boolean wantsStore, final boolean trustsNobody) {
-        if (wantsStore && (context.ledgerTrust == Epoch.Trust.NOBODY || ledger != null && ledger.trustsNobody())) {
-            return NO_STORE;
-        }
-        return trustsNobody && context.usesStore
-                ? "this network has a store, so the members of its ledger must trust each other. Start the node without --trust"
-                        + " nobody"
-                : null;
-    }
-
     /** Reports a problem that other processes can cause. Reports at most one per second, so they cannot fill the log. */
-    void onProblem(final String problem) {
+    private void onProblem(final String problem) {
         final long lastNs = problemNs.get();
         final long nowNs = clock.nanoTime();
         if (nowNs - lastNs >= PROBLEM_NS && problemNs.compareAndSet(lastNs, nowNs)) {
@@ -578,12 +624,7 @@ public final class VenationNode implements AutoCloseable {
         }
     }
 
-    /** Returns a status for a {@link NodeClient}. */
-    String format(final NodeStatus status) {
-        return context.statusFormat.apply(status);
-    }
-
-    private NodeStatus currentStatus(final StoreStatus stored, final ClusterLedger selected) {
+    private NodeStatus currentStatus(final StoreStatus stored, final HostedLedger selected) {
         final List<Member> all = overlay == null ? List.of() : overlay.members();
         final Map<Digest, String> problems = new HashMap<>();
         for (final Member member : all) {
@@ -603,10 +644,10 @@ public final class VenationNode implements AutoCloseable {
                 all,
                 overlay == null ? Map.of() : overlay.neighbours(),
                 problems,
-                ofAllLedgers(ClusterLedger::lies),
-                ofAllLedgers(ClusterLedger::invalidMessages),
+                ofAllLedgers(HostedLedger::lies),
+                ofAllLedgers(each -> each.members().invalidMessages()),
                 overlay == null ? Map.of() : overlay.suspected(),
-                selected == null ? List.of() : selected.plannedChanges(),
+                selected == null ? List.of() : selected.members().plannedChanges(),
                 selected == null ? null : selected.leader(),
                 visitor != null ? visitor.status() : admission == null ? null : admission.status(),
                 stored,
@@ -658,7 +699,7 @@ public final class VenationNode implements AutoCloseable {
      * @return null if {@link NodeContext#ledger} has not been called.
      */
     public ClusterLedger ledger() {
-        return ledger;
+        return publicLedger;
     }
 
     /** Returns the members of the main ledger, without waiting for it. Empty if this node does not use the ledger. */
@@ -675,7 +716,10 @@ public final class VenationNode implements AutoCloseable {
      * @throws IOException if there is no such ledger, or if {@link NodeContext#ledger()} has not been called.
      */
     public ClusterLedger ledger(final String name) throws IOException {
-        return namedLedgers().find(name);
+        final HostedLedger found = namedLedgers().find(name);
+        // after a recovery of the main ledger, the name can belong to another ledger
+        return publicNamed.compute(
+                name, (_, known) -> known != null && known.hosted() == found ? known : new ClusterLedger(found));
     }
 
     /**
@@ -699,7 +743,8 @@ public final class VenationNode implements AutoCloseable {
      * @throws IOException if {@link NodeContext#ledger()} has not been called.
      */
     public Transactions transactions() throws IOException {
-        return namedLedgers().transactions();
+        namedLedgers(); // fails if there are none
+        return transactions;
     }
 
     /** Returns the UDP ports that the members of a named ledger use if they trust each other, as distances from the port of a node. */
@@ -712,7 +757,7 @@ public final class VenationNode implements AutoCloseable {
     }
 
     /** Returns the named ledgers. Waits while they start. */
-    NamedLedgers namedLedgers() throws IOException {
+    private NamedLedgers namedLedgers() throws IOException {
         await(ledgerStarted);
         if (named == null) {
             throw new IOException(
@@ -727,7 +772,7 @@ public final class VenationNode implements AutoCloseable {
      * @throws IllegalStateException if {@link NodeContext#store} has not been called.
      */
     public DistributedCAM cam() {
-        return new DistributedCAM(requireStore());
+        return new DistributedCAM(new StoreClient(requireStore()));
     }
 
     /**
@@ -757,15 +802,11 @@ public final class VenationNode implements AutoCloseable {
      */
     public Digest snapshot(final String name) throws IOException {
         final NetworkStore network = requireStore();
-        final LedgerState local = ledger.localState();
-        final Digest known =
-                local == null ? null : SnapshotNames.snapshot(new CertifiedMap(local, ledger::frame)::get, name);
+        final LedgerState state = ledger.states().localState();
+        final Digest known = state == null
+                ? null
+                : SnapshotNames.snapshot(new CertifiedMap(state, ledger.states()::frame)::get, name);
         return known == null ? SnapshotNames.snapshot(network.ledger()::get, name) : known;
-    }
-
-    /** Returns whether this node stores frames for the network. */
-    boolean usesStore() {
-        return context.usesStore;
     }
 
     NetworkStore requireStore() {
@@ -775,15 +816,14 @@ public final class VenationNode implements AutoCloseable {
         return store;
     }
 
-    /** Returns the ledger, or null if the node has none. Waits while it starts. */
-    ClusterLedger startedLedger() throws IOException {
-        await(ledgerStarted);
-        return ledger;
-    }
-
     /** Returns the other nodes for a media driver of this one. */
     NodeChannels channels() {
         return channels;
+    }
+
+    /** Returns this node as its parts see it. */
+    LocalNode local() {
+        return local;
     }
 
     /** Returns the id of the node. */
@@ -815,7 +855,7 @@ public final class VenationNode implements AutoCloseable {
     }
 
     /** Does the same, with the leader and the planned changes of a certain ledger. */
-    CompletableFuture<NodeStatus> status(final ClusterLedger selected) {
+    private CompletableFuture<NodeStatus> status(final HostedLedger selected) {
         final NetworkStore current = store;
         final CompletableFuture<StoreStatus> stored =
                 current == null ? CompletableFuture.completedFuture(null) : current.status();

@@ -3,7 +3,7 @@
  *
  * <pre>
  *   other nodes ──► Peers ──► NodeThread ──► Overlay ──► ProtocolHost ──► Peers ──► other nodes
- *                                                             └──► NodeDirectory: state on disk
+ *                                                             └──► NodeFiles: state on disk
  *   NodeClient  ──► Peers ──► Requests
  * </pre>
  *
@@ -11,8 +11,9 @@
  * TLS connection that two nodes need anyway. An idle Aeron stream for each neighbour would cost shared memory, and ten
  * datagrams a second.
  *
- * <p>Some nodes keep a ledger ({@link io.venation.host.ClusterLedger}). An Aeron Cluster orders its commands:
- * {@link io.venation.host.ClusterSite} and {@link io.venation.host.EpochMember} run its parts. The keys of the TLS connections
- * encrypt its datagrams.
+ * <p>Some nodes keep a ledger ({@link io.venation.host.ClusterLedger}). An Aeron Cluster orders its commands. The keys of the TLS
+ * connections encrypt its datagrams.
+ *
+ * <p>This package contains the entry points, and the start of a node. The parts are below {@code io.venation.host.internal}.
  */
 package io.venation.host;

@@ -37,7 +37,7 @@ final class CertifiedSubmitTest {
                     client.submitCertified(COMMAND).outcome().result());
             final Outcome unmet = client.submitCertified(COMMAND).outcome();
             assertFalse(unmet.result()[0] == OrderedMap.DONE);
-            assertTrue(node.ledger().history().isValid(unmet.receipt()));
+            assertTrue(NodeParts.ledger(node).history().isValid(unmet.receipt()));
             client.selectLedger("absent");
             assertFalse(isUnknown(client));
             client.selectLedger(null);

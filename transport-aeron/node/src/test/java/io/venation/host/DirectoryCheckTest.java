@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.host.internal.byzantine.ProvenLies;
+import io.venation.host.internal.store.KeptFrames;
 import io.venation.overlay.Member;
 import io.venation.overlay.Overlay;
 import io.venation.receipt.Digest;
@@ -67,7 +69,7 @@ final class DirectoryCheckTest {
         }
         final Path file = folder.resolve("a/network");
         final byte[] intact = Files.readAllBytes(file);
-        final DirectoryCheck check = new DirectoryCheck(directory("a"), reports::add);
+        final DirectoryCheck check = new DirectoryCheck(directory("a").files(), reports::add);
         for (int i = 0; i < intact.length; i += 16) {
             final byte[] flipped = intact.clone();
             flipped[i] ^= 1;
@@ -118,7 +120,7 @@ final class DirectoryCheckTest {
             try (VenationNode second = launch("b", invitation)) {
                 members = awaitTwoMembers(second);
             }
-            directory("b").overlayState(Overlay.stateOf(members));
+            directory("b").files().overlayState(Overlay.stateOf(members));
         }
         Files.delete(folder.resolve("b/keys/network")); // as before the first start of this version
         final Path file = folder.resolve("b/network");

@@ -3,6 +3,7 @@ package io.venation.host;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.host.internal.runtime.InvitationSecrets;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,9 +16,9 @@ class InvitationTest {
     @ValueSource(longs = {0, 1, 1_800_000, 3_599_999})
     void shouldBeValidForTheWholeTime(final long timeInHourMs) {
         final long endMs = 500_000 * HOUR_MS + timeInHourMs;
-        final byte[] secret = Invitation.secret(KEY, endMs);
-        assertTrue(Invitation.isValid(secret, KEY, endMs));
-        assertFalse(Invitation.isValid(secret, KEY, endMs + HOUR_MS));
-        assertFalse(Invitation.isValid(secret, new byte[] {1, 2, 4}, endMs));
+        final byte[] secret = InvitationSecrets.secret(KEY, endMs);
+        assertTrue(InvitationSecrets.isValid(secret, KEY, endMs));
+        assertFalse(InvitationSecrets.isValid(secret, KEY, endMs + HOUR_MS));
+        assertFalse(InvitationSecrets.isValid(secret, new byte[] {1, 2, 4}, endMs));
     }
 }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.FreePort;
 import io.venation.graph.NodeKinds;
+import io.venation.host.internal.store.RemoteStore;
+import io.venation.host.internal.store.StoreAccess;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
 import io.venation.security.TrustedNode;
@@ -52,7 +54,7 @@ final class TagExampleTest {
             keys.trustMembers(() -> List.of(TrustedNode.unnamed(node.id(), List.of(), "")));
             final List<Digest> fetched = new ArrayList<>();
             try (RemoteStore access = new RemoteStore(node.address(), null, keys);
-                    DistributedCAM store = new DistributedCAM(recording(access, fetched))) {
+                    DistributedCAM store = NodeParts.cam(recording(access, fetched))) {
                 assertEquals(
                         IntStream.range(0, 32).mapToObj(i -> name(3 * i)).toList(),
                         TagExample.find(store, byTag, "cats"));

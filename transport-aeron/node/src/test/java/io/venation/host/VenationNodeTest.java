@@ -14,6 +14,7 @@ import io.venation.codec.cluster.GetFramesEncoder;
 import io.venation.codec.cluster.MessageHeaderEncoder;
 import io.venation.codec.node.JoinEncoder;
 import io.venation.host.NodeContext.Broadcast;
+import io.venation.host.internal.runtime.InvitationSecrets;
 import io.venation.node.Certificate;
 import io.venation.node.Payload;
 import io.venation.node.Statement;
@@ -153,7 +154,7 @@ class VenationNodeTest {
         launch(context("b").invitation(earlier.invite(DAY_MS))).close();
         final KeyDirectory keys = directory("b").keys();
         assertNotNull(keys.trusted().find(earlier.id()));
-        final byte[] oldSecret = directory("b").invitationKey();
+        final byte[] oldSecret = directory("b").files().invitationKey();
         keys.rotate();
         final VenationNode later = launch(context("c"));
 
@@ -161,7 +162,8 @@ class VenationNodeTest {
 
         assertNull(keys.trusted().find(earlier.id()));
         assertNotNull(keys.trusted().find(later.id()));
-        assertFalse(Arrays.equals(oldSecret, directory("b").invitationKey()), "old join lines would admit nodes");
+        assertFalse(
+                Arrays.equals(oldSecret, directory("b").files().invitationKey()), "old join lines would admit nodes");
     }
 
     @Test
@@ -316,7 +318,7 @@ class VenationNodeTest {
         final VenationNode node = launch(context);
         awaitMembers(node, 1);
         final NodeId forgotten = directory("b").keys().key().id();
-        node.publish(List.of(Member.at(forgotten.digest(), "127.0.0.1:1")));
+        node.local().members().publish(List.of(Member.at(forgotten.digest(), "127.0.0.1:1")));
         awaitTrue(() -> context.directory.keys().trusted().find(forgotten) == null);
         assertNotNull(context.directory.keys().trusted().find(node.id()));
     }
@@ -372,9 +374,9 @@ class VenationNodeTest {
     void shouldAcceptAnInvitationForAShortTime() {
         final byte[] key = new byte[32];
         for (long nowMs = 0; nowMs < 2 * TimeUnit.HOURS.toMillis(1); nowMs += 60_000) {
-            final byte[] secret = Invitation.secret(key, nowMs + 60_000);
-            assertTrue(Invitation.isValid(secret, key, nowMs + 60_000));
-            assertFalse(Invitation.isValid(secret, key, nowMs + 60_000 + TimeUnit.HOURS.toMillis(1)));
+            final byte[] secret = InvitationSecrets.secret(key, nowMs + 60_000);
+            assertTrue(InvitationSecrets.isValid(secret, key, nowMs + 60_000));
+            assertFalse(InvitationSecrets.isValid(secret, key, nowMs + 60_000 + TimeUnit.HOURS.toMillis(1)));
         }
     }
 
