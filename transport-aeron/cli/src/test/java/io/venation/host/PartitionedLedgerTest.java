@@ -9,9 +9,11 @@ import io.venation.receipt.Digest;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads a ledger during a network partition. */
+@Tag("slow")
 final class PartitionedLedgerTest extends LedgerNodes {
     /** The service of this member keeps the role of the leader during the cut. */
     @Test

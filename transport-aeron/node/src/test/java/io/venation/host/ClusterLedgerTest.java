@@ -36,6 +36,7 @@ import java.util.function.IntFunction;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,6 +91,7 @@ final class ClusterLedgerTest extends LedgerNodes {
 
     /** A killed node leaves unreachable frames in its store. The test adds such a frame after a normal stop. */
     @Test
+    @Tag("slow")
     void shouldFreeUnusedFramesAtTheStart() throws Exception {
         final int port = FreePort.find(PORT_COUNT);
         final VenationNode node = launch("a", port, null);
@@ -111,6 +113,7 @@ final class ClusterLedgerTest extends LedgerNodes {
 
     /** The test captures all traffic of three nodes: commands, votes, receipts, frames of states, and a hand-over to two new members. */
     @Test
+    @Tag("slow")
     void shouldSendNoPlainText() throws Exception {
         final String secret = "orders-of-2026.csv";
         final List<AutoCloseable> lines = new ArrayList<>();
@@ -168,6 +171,7 @@ final class ClusterLedgerTest extends LedgerNodes {
      */
     @ParameterizedTest
     @ValueSource(strings = {"c/ledger", "c/ledger/archive"})
+    @Tag("slow")
     void shouldKeepOutAMemberThatHasLostItsLog(final String lost) throws Exception {
         final VenationNode first = launch("a", FreePort.find(PORT_COUNT), null);
         final Invitation invitation = first.invite(DAY_MS);
@@ -200,6 +204,7 @@ final class ClusterLedgerTest extends LedgerNodes {
      * lacks an answered command. If the wiped member still knows a certified state with that command, the members notice the loss and stop.
      */
     @Test
+    @Tag("slow")
     void shouldLoseACommandIfAWipedMemberKeepsItsNumber() throws Exception {
         final int[] ports = {FreePort.find(PORT_COUNT), FreePort.find(PORT_COUNT)};
         final VenationNode first = launch("a", FreePort.find(PORT_COUNT), null);
@@ -233,6 +238,7 @@ final class ClusterLedgerTest extends LedgerNodes {
 
     /** The damaged member and a lagging one are a majority, and start first. The third one has the only whole log. */
     @Test
+    @Tag("slow")
     void shouldKeepACertifiedWriteAfterAFlippedBit() throws Exception {
         final int[] ports = {FreePort.find(PORT_COUNT), FreePort.find(PORT_COUNT), FreePort.find(PORT_COUNT)};
         final VenationNode first = launch("a", ports[0], null);
@@ -263,6 +269,7 @@ final class ClusterLedgerTest extends LedgerNodes {
     }
 
     @Test
+    @Tag("slow")
     void shouldRebuildItsHistoryUnlessItIsTheOnlyMember() throws Exception {
         final int[] ports = {FreePort.find(PORT_COUNT), FreePort.find(PORT_COUNT)};
         final VenationNode member = launch("a", ports[0], null);
@@ -282,6 +289,7 @@ final class ClusterLedgerTest extends LedgerNodes {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotTakeItsLedgerIntoAnotherNetwork() throws Exception {
         final int port = FreePort.find(PORT_COUNT);
         final VenationNode old = launch("a", port, null);

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +65,7 @@ final class NodeExampleTest {
         "chronicle-, needs the library net.openhft:chronicle-bytes",
         "no such library, --add-opens=java.base/jdk.internal.misc"
     })
+    @Tag("slow")
     void shouldNameWhatIsMissingBeforeItFoundsANetwork(final String omitted, final String message) throws Exception {
         final String all = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         final String classPath = Arrays.stream(all.split(File.pathSeparator))
@@ -72,7 +74,13 @@ final class NodeExampleTest {
         final Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         final Path path = folder.resolve("node");
         final Process process = new ProcessBuilder(
-                        java.toString(), "-cp", classPath, NodeExampleTest.class.getName(), path.toString())
+                        java.toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-cp",
+                        classPath,
+                        NodeExampleTest.class.getName(),
+                        path.toString())
                 .redirectErrorStream(true)
                 .start();
         final String output = new String(process.getInputStream().readAllBytes(), UTF_8);

@@ -42,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -189,6 +190,7 @@ class VenationNodeTest {
 
     /** The removed node is still a member of the overlay, and still has a valid join line. */
     @Test
+    @Tag("slow")
     void shouldRefuseAMemberWhoseKeyWasRemoved() throws Exception {
         final VenationNode first = launch(context("a"));
         final Invitation invitation = first.invite(DAY_MS);
@@ -233,6 +235,7 @@ class VenationNodeTest {
 
     /** {@code decode} returns no action for the thread of the overlay if the ledger has taken the message. */
     @Test
+    @Tag("slow")
     void shouldPassNoMessageOfARemovedNodeToTheLedger() throws Exception {
         final VenationNode first =
                 launch(context("a").listen("127.0.0.1:" + FreePort.find(5)).ledger());
@@ -274,6 +277,7 @@ class VenationNodeTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotCountRemovedNodes() throws Exception {
         final VenationNode first = launch(context("a"));
         final VenationNode second = launch(context("b").invitation(first.invite(DAY_MS)));
@@ -287,6 +291,7 @@ class VenationNodeTest {
 
     /** For example, the output of the listener is a full disk. */
     @Test
+    @Tag("slow")
     void shouldConfirmMessagesAlthoughTheListenerFails() throws Exception {
         final VenationNode first = launch(context("a"));
         launch(context("b").invitation(first.invite(DAY_MS)).onBroadcast(broadcast -> {
@@ -304,6 +309,7 @@ class VenationNodeTest {
 
     /** The log can be on the same full disk. */
     @Test
+    @Tag("slow")
     void shouldContinueAfterAFullDiskAlthoughTheLogFails() throws Exception {
         Files.createDirectories(directory.resolve("a/overlay.new")); // the first attempt to write the file fails
         final VenationNode node = launch(context("a").onError(error -> {

@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Produces the cases of {@link CommitGuard} that need a network partition. */
+@Tag("slow")
 final class PartitionedCommitGuardTest extends ProbedMembers {
     private static final int ATTEMPT_LIMIT = 10;
 

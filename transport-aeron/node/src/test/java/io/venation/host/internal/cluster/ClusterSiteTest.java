@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -179,6 +180,7 @@ final class ClusterSiteTest {
 
     /** The message is durable, so a commit can have counted this node. */
     @Test
+    @Tag("slow")
     void shouldKeepALastMessageThatEndsWithZeroesAfterACrash() throws Exception {
         final byte[] message = new byte[PAGE_LENGTH];
         message[0] = 1;
@@ -200,6 +202,7 @@ final class ClusterSiteTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldStartIfALogEndsWithPaddingAfterACrash() throws Exception {
         final Path crashed = crashAfter(new byte[1]);
         final Path file = crashed.resolve("archive/0-0.rec");

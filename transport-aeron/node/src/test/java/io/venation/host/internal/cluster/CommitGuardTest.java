@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,7 @@ final class CommitGuardTest extends ProbedMembers {
 
     /** After a restart, a forged leader commits only the first entry. The member must still accept messages that name its true last term. */
     @Test
+    @Tag("slow")
     void shouldKeepTheLastTermAfterItHasAppliedAnEarlierOne() throws Exception {
         launchMembers();
         final int index = leader();
@@ -63,6 +65,7 @@ final class CommitGuardTest extends ProbedMembers {
 
     /** A member votes for a candidate that then falls silent. The leader still has a majority without that member. */
     @Test
+    @Tag("slow")
     void shouldNotFollowALeaderAfterAVoteInALaterTerm() throws Exception {
         launchMembers();
         final int index = leader();

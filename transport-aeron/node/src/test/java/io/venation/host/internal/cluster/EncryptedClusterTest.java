@@ -53,6 +53,7 @@ import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
  * between them.
  */
 @Timeout(120)
+@Tag("slow")
 final class EncryptedClusterTest {
     private static final int NODE_COUNT = 3;
     private static final int PORT_COUNT = 5;

@@ -52,6 +52,7 @@ import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 import org.agrona.concurrent.status.CountersReader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,6 +89,7 @@ final class EpochMemberTest extends LedgerNodes {
 
     /** With Aeron's defaults, an answered command is only in the page cache. */
     @Test
+    @Tag("slow")
     void shouldForceTheLogBeforeItAnswers() throws Exception {
         final Path events = folder.resolve("events.jfr");
         try (Recording recording = new Recording()) {
@@ -127,6 +129,7 @@ final class EpochMemberTest extends LedgerNodes {
 
     /** For example, the disk is full. */
     @Test
+    @Tag("slow")
     void shouldJoinAnEpochLater() throws Exception {
         final Path log = folder.resolve("a/ledger/epoch-1-0");
         Files.createDirectories(log.getParent());
@@ -140,6 +143,7 @@ final class EpochMemberTest extends LedgerNodes {
 
     /** Aeron ends a member, for example if the disk is full. */
     @Test
+    @Tag("slow")
     void shouldStartAMemberAgain() throws Exception {
         final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
         final Outcome outcome = put(node, "blue", true);
@@ -153,6 +157,7 @@ final class EpochMemberTest extends LedgerNodes {
 
     /** For example, the disk was full when the member stored its state. */
     @Test
+    @Tag("slow")
     void shouldStartAMemberAgainAfterAFailure() throws Exception {
         final AtomicBoolean isFull = new AtomicBoolean();
         application = store -> new FullDiskMap(new OrderedMap(store), isFull);
@@ -170,6 +175,7 @@ final class EpochMemberTest extends LedgerNodes {
     /** An election cannot succeed if the committed position is inside the last entry, or after the end of the log. */
     @ParameterizedTest
     @ValueSource(longs = {-32, 32})
+    @Tag("slow")
     void shouldStartAMemberAgainAfterAWrongCommit(final long difference) throws Exception {
         final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
         put(node, "blue", true);
@@ -260,6 +266,7 @@ final class EpochMemberTest extends LedgerNodes {
 
     /** If two timers have the same id, a follower can ignore one of them. As the leader, it would then not sign the last commands. */
     @Test
+    @Tag("slow")
     void shouldGiveEachTimerItsOwnId() throws Exception {
         final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
         List<Long> ids = List.of();
@@ -291,6 +298,7 @@ final class EpochMemberTest extends LedgerNodes {
 
     /** The running member still has the right state, so it can hand it over to a new log. */
     @Test
+    @Tag("slow")
     void shouldBeginANewLogIfTheArchiveFindsDamage() throws Exception {
         final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
         put(node, "PAID-IN-FULL", true);

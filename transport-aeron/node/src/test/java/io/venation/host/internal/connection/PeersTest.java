@@ -36,6 +36,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -234,6 +235,7 @@ class PeersTest {
 
     /** A hostile member can invent nodes, and make this one connect to all of them. */
     @Test
+    @Tag("slow")
     void shouldLimitItsConnections() throws IOException {
         final List<TrustedNode> invented = LongStream.range(0, 500)
                 .mapToObj(i -> TrustedNode.unnamed(NodeId.of(new Digest(i, i, i, i)), List.of(), ""))

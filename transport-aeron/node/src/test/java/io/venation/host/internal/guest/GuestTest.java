@@ -56,6 +56,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -144,10 +145,11 @@ final class GuestTest {
         assertReadsTheLatestState(first, guest);
         StoreNodes.damage(folder.resolve("public/frames/segment-00000000"));
         for (final Digest frame : held) {
-            byte[] found;
-            do {
+            byte[] found = first.frame(frame);
+            while (found == null) {
+                TimeUnit.MILLISECONDS.sleep(10);
                 found = first.frame(frame);
-            } while (found == null);
+            }
             assertEquals(frame, Digest.of(found));
         }
         assertTrue(first.status().join().stored().receivedCount() > 0);
@@ -267,6 +269,7 @@ final class GuestTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldWorkAgainIfTheSavedProofIsUseless() throws Exception {
         final VenationNode first = launchPublic();
         visit(first);
@@ -315,6 +318,7 @@ final class GuestTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldEndItsVisitsAsAMember() throws Exception {
         launchGuest(launchPublic()).close();
         directory("guest").keys().rotate();

@@ -30,6 +30,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemNanoClock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,6 +92,7 @@ final class VisitorTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldWorkOnceWithAFullDiskAndInvalidAnswers() throws Exception {
         final KeyDirectory hostile = new KeyDirectory(folder.resolve("hostile"), new char[0]);
         final Path path = folder.resolve("guest");

@@ -32,6 +32,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes the members of a running ledger. */
@@ -62,6 +63,7 @@ final class LedgerMembersTest extends LedgerNodes {
 
     /** Otherwise the log would grow for ever, and a restart would apply all of it. */
     @Test
+    @Tag("slow")
     void shouldBeginAnEpochWhenTheLogIsLong() throws Exception {
         final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
         final Outcome outcome = put(node, "blue", true);
@@ -110,6 +112,7 @@ final class LedgerMembersTest extends LedgerNodes {
 
     /** For example, another version of the application runs there, or the memory of the machine is damaged. */
     @Test
+    @Tag("slow")
     void shouldStopAMemberWithAnotherState() throws Exception {
         final VenationNode first = launch("a", FreePort.find(PORT_COUNT), null);
         final Invitation invitation = first.invite(DAY_MS);
@@ -127,6 +130,7 @@ final class LedgerMembersTest extends LedgerNodes {
 
     /** A removal is final, and only a member can recover the ledger. */
     @Test
+    @Tag("slow")
     void shouldKeepAMajorityIfMembersAreRemoved() throws Exception {
         choosesMembers = true;
         final VenationNode first = launch("a", FreePort.find(PORT_COUNT), null);
@@ -149,6 +153,7 @@ final class LedgerMembersTest extends LedgerNodes {
 
     /** Without zones, the members would choose the spare node with the lowest id. */
     @Test
+    @Tag("slow")
     void shouldChooseMembersInDifferentZones() throws Exception {
         choosesMembers = true;
         final VenationNode first = launchInZone("a", "east");

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.IoUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Recovers a ledger after the loss of a majority of its members. */
@@ -39,6 +40,7 @@ final class LedgerRecoveryTest extends LedgerNodes {
 
     /** The backup is from an earlier epoch, so the member begins the log of the current one again. It never answers. */
     @Test
+    @Tag("slow")
     void shouldRecoverASingleMemberFromABackup() throws Exception {
         final int port = FreePort.find(PORT_COUNT);
         final VenationNode member = launch("a", port, null);
@@ -68,6 +70,7 @@ final class LedgerRecoveryTest extends LedgerNodes {
 
     /** The only member has lost its disk, but another node has copied the state. */
     @Test
+    @Tag("slow")
     void shouldContinueFromTheCopyOfAnotherNode() throws Exception {
         final int port = FreePort.find(PORT_COUNT);
         final VenationNode member = launch("a", port, null);
@@ -90,6 +93,7 @@ final class LedgerRecoveryTest extends LedgerNodes {
 
     /** Two of three members are lost, and return after the third one has recovered the ledger. */
     @Test
+    @Tag("slow")
     void shouldEndAnOldMemberAfterARecovery() throws Exception {
         final int[] ports = {FreePort.find(PORT_COUNT), FreePort.find(PORT_COUNT)};
         final VenationNode first = launch("a", ports[0], null);
@@ -128,6 +132,7 @@ final class LedgerRecoveryTest extends LedgerNodes {
 
     /** A new member did not run. So the user has recovered the ledger at another node. */
     @Test
+    @Tag("slow")
     void shouldGiveUpARecoveryWithoutSuccess() throws Exception {
         final int[] ports = {FreePort.find(PORT_COUNT), FreePort.find(PORT_COUNT)};
         final VenationNode first = launch("a", ports[0], null);

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Requests a frame from nodes that answer at once, or not at all. */
@@ -70,6 +71,7 @@ final class PeerFramesTest {
 
     /** Each request to a silent node takes seconds, and the state can need many requests. */
     @Test
+    @Tag("slow")
     void shouldAskASilentNodeLast() {
         isFirstSilent = true;
         fetch();
@@ -96,6 +98,7 @@ final class PeerFramesTest {
 
     /** Each of its answers comes in time. */
     @Test
+    @Tag("slow")
     void shouldAskTheNextNodeIfTheAnswersDribble() {
         final List<Digest> wanted = IntStream.range(0, PeerFrames.REQUEST_LIMIT)
                 .mapToObj(i -> i == 0 ? digest : new Digest(i, 1, 0, 0))

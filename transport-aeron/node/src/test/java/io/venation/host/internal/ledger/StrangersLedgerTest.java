@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,6 +129,7 @@ final class StrangersLedgerTest {
 
     /** So the records of certificates have a limited length. */
     @Test
+    @Tag("slow")
     void shouldBeginAnEpochAfterManyRounds() throws Exception {
         launchFour(false);
         final Epoch first = nodes.getFirst().ledger().epoch();
@@ -144,6 +146,7 @@ final class StrangersLedgerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseAStore() throws Exception {
         final VenationNode strangers = launch("a", FreePort.find(PORT_COUNT), null);
         final NodeContext withStore = context(
@@ -164,6 +167,7 @@ final class StrangersLedgerTest {
 
     /** The node still knows its votes. It copies a later state. */
     @Test
+    @Tag("slow")
     void shouldContinueWithoutTheStateOfAMember() throws Exception {
         final int port = launchFour(false);
         put(nodes.getFirst(), "one");
@@ -181,6 +185,7 @@ final class StrangersLedgerTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNeedANewKeyAfterTheLossOfItsVotes() throws Exception {
         final int port = launchFour(false);
         put(nodes.getLast(), "one");
@@ -196,6 +201,7 @@ final class StrangersLedgerTest {
 
     /** The fifth node replaces the liar, and has the proof too. */
     @Test
+    @Tag("slow")
     void shouldProveThatAMemberLiesAndReplaceIt() throws Exception {
         launchFour(true);
         final Digest liar = nodes.getLast().id().digest();

@@ -35,6 +35,7 @@ import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,6 +88,7 @@ final class HostileRequestsTest {
 
     /** The own key of a node may make all requests. The test does not carry them out. */
     @Test
+    @Tag("slow")
     void shouldDecodeOrRefuseEachRequest() throws IOException {
         final List<TrustedNode> senders = List.of(
                 TrustedNode.unnamed(node.id(), List.of(), ""),
@@ -107,6 +109,7 @@ final class HostileRequestsTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseEachChangedProof() throws Exception {
         final byte[] data = {1, 2, 3};
         final Certificate certificate = node.broadcast(data, 10_000).get().certificate();

@@ -64,6 +64,7 @@ import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,16 +79,12 @@ final class DistributedCAMTest {
     private Path folder;
 
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
-    private final byte[] contents = new byte[5_000_000];
+    private byte[] contents = StoreNodes.file(10 * LatticeFrame.LENGTH);
     private final Arena arena = Arena.ofAuto();
     private final long frame = arena.allocate(LatticeFrame.LENGTH, 64).address();
     private final long digest = arena.allocate(32, 8).address();
     private VenationNode node;
     private StoreAccess access;
-
-    DistributedCAMTest() {
-        new Random(12_288).nextBytes(contents);
-    }
 
     @BeforeEach
     void launch() throws IOException {
@@ -159,6 +156,7 @@ final class DistributedCAMTest {
 
     /** The relay ends as a killed node does. A client that only waits for a new connection fails a minute later, with another message. */
     @Test
+    @Tag("slow")
     void shouldFailAtOnceIfTheConnectionIsLost() throws Exception {
         final int port = FreePort.find();
         final Relay relay = new Relay(port, HostPort.parse(node.address()).getPort());
@@ -254,7 +252,9 @@ final class DistributedCAMTest {
 
     /** The first frames are missing. The others are in the network. */
     @Test
+    @Tag("slow")
     void shouldContinueAfterAFailedPut() throws Exception {
+        contents = StoreNodes.file(2 * StoreAccess.PUT_LIMIT * LatticeFrame.LENGTH);
         final LosingPut losing = new LosingPut();
         try (DistributedCAM cam = NodeParts.cam(losing)) {
             final Digest root = write(cam);
@@ -275,6 +275,7 @@ final class DistributedCAMTest {
 
     /** A caller that does not call force learns it from the next put. */
     @Test
+    @Tag("slow")
     void shouldReportAFailedPutOnce() {
         final LosingPut losing = new LosingPut();
         try (DistributedCAM cam = NodeParts.cam(losing)) {
@@ -287,7 +288,9 @@ final class DistributedCAMTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldPublishMoreFramesThanItRemembers() throws Exception {
+        contents = StoreNodes.file(200 * LatticeFrame.LENGTH);
         try (DistributedCAM cam = NodeParts.cam(new StoreClient(access, false, 100))) {
             final Digest root = write(cam);
             snapshots(cam).create("site", root, Instant.EPOCH);
@@ -298,6 +301,7 @@ final class DistributedCAMTest {
 
     /** The node must continue to read from the connection. With the same key, the other node answers there. */
     @Test
+    @Tag("slow")
     void shouldAnswerWhileAnotherNodeDoesNot() throws Exception {
         final Digest root = StoreNodes.put(node, contents);
         final Path directory = folder.resolve("silent");
@@ -327,7 +331,9 @@ final class DistributedCAMTest {
 
     /** Otherwise each frame would take a round trip. */
     @Test
+    @Tag("slow")
     void shouldRequestTheNextFramesOfAFileInAdvance() throws IOException {
+        contents = StoreNodes.file(StoreNodes.LONG_LENGTH);
         final Digest root = StoreNodes.put(node, contents);
         final List<List<Digest>> requests = new ArrayList<>();
         try (DistributedCAM cam = NodeParts.cam(new Passing() {
@@ -350,7 +356,9 @@ final class DistributedCAMTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldStayAheadOfAReaderAtTheEndOfEachNode() throws IOException {
+        contents = StoreNodes.file(StoreNodes.LONG_LENGTH);
         final Digest root = StoreNodes.put(node, contents);
         final List<Digest> requested = new ArrayList<>();
         final List<Integer> counts = new ArrayList<>(); // of the requested frames, after each part
@@ -380,6 +388,7 @@ final class DistributedCAMTest {
     /** A user removes a file, and a sweep frees its frames, after the check has found them. */
     @Test
     void shouldNotReportFramesThatASweepHasFreed() throws Exception {
+        contents = StoreNodes.file(StoreNodes.LONG_LENGTH);
         final Digest removed = StoreNodes.put(node, contents);
         final Digest left = StoreNodes.put(node, new byte[] {1});
         final boolean[] hasSwept = {false};
@@ -439,6 +448,7 @@ final class DistributedCAMTest {
 
     /** Another process creates a snapshot with the same name before the signature arrives. */
     @Test
+    @Tag("slow")
     void shouldNotReplaceASnapshotWithoutARequest() {
         final Digest root = StoreNodes.put(node, contents);
         try (DistributedCAM cam = after(() -> createSnapshot("site", root))) {
@@ -469,6 +479,7 @@ final class DistributedCAMTest {
 
     /** Every user who can write can pin such a root. */
     @Test
+    @Tag("slow")
     void shouldIgnoreALabelWithoutAName() {
         final Digest root = StoreNodes.put(node, contents);
         try (DistributedCAM cam = node.cam()) {
@@ -487,7 +498,9 @@ final class DistributedCAMTest {
 
     /** The walk does not read the frames without references. No holder is lost, so the ledger reports no loss. */
     @Test
+    @Tag("slow")
     void shouldFreeNothingIfAChunkIsMissing() throws IOException {
+        contents = StoreNodes.file(2 * StoreAccess.PUT_LIMIT * LatticeFrame.LENGTH);
         final Digest[] skipped = {null};
         try (DistributedCAM cam = NodeParts.cam(new Passing() {
             @Override
@@ -509,6 +522,7 @@ final class DistributedCAMTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldEndTheUploadOfALostConnection() throws Exception {
         final RemoteStore connection = new RemoteStore(node.address(), null, access.keys());
         final DistributedCAM lost = NodeParts.cam(connection);
@@ -528,6 +542,7 @@ final class DistributedCAMTest {
 
     /** The frame can be the root of an object that only a later version knows. */
     @Test
+    @Tag("slow")
     void shouldFreeNothingIfARootIsOfAnUnknownKind() {
         try (DistributedCAM cam = node.cam()) {
             OffHeap.putU64(frame, 12_288);
@@ -542,6 +557,7 @@ final class DistributedCAMTest {
 
     /** Holders sign for frames, and others believe them. */
     @Test
+    @Tag("slow")
     void shouldRefuseALedgerWhoseMembersDoNotTrustEachOther() throws IOException {
         final KeyDirectory keys = new KeyDirectory(NodeDirectory.keysIn(folder), new char[0]);
         keys.trustMembers(() -> List.of(TrustedNode.unnamed(node.id(), List.of(), "")));
@@ -558,6 +574,7 @@ final class DistributedCAMTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldDisconnectAWriterThatReadsNoAnswers() {
         final List<Digest> frames = List.of(new Digest(1, 2, 3, 4));
         final byte[] digests = DigestCodec.encode(frames);

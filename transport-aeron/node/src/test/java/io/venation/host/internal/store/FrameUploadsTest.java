@@ -10,6 +10,7 @@ import io.venation.cam.DeduplicationNetwork.Result.Stored;
 import io.venation.cam.FrameHost;
 import io.venation.cam.StoreNode;
 import io.venation.frame.LatticeFrame;
+import io.venation.host.Polling;
 import io.venation.host.internal.runtime.NodeThread;
 import io.venation.receipt.Digest;
 import io.venation.sim.World;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -90,6 +92,7 @@ final class FrameUploadsTest {
 
     /** A holder whose writes fail requests a frame again and again. That is no progress. */
     @Test
+    @Tag("slow")
     void shouldEndAPutAlthoughAHolderKeepsRequestingItsFrame() throws Exception {
         final World world = new World(1, Set.of(), null);
         final Digest id = world.newId();
@@ -102,14 +105,15 @@ final class FrameUploadsTest {
         final CompletableFuture<Stored> result = new CompletableFuture<>();
         failing.put((frame, then) -> then.accept(BYTES), 0, false, Set.of(FRAME), result);
 
-        while (!result.isDone()) {
+        Polling.until(() -> {
             thread.call(() -> {
                         failing.fetch(FRAME, bytes -> {});
                         world.run(60_000);
                         return null;
                     })
                     .get();
-        }
+            return result.isDone();
+        });
 
         assertThrows(ExecutionException.class, result::get);
     }

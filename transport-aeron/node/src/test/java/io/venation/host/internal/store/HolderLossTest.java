@@ -45,12 +45,15 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.agrona.IoUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lets real nodes lose frames, their shard map, or other holders. */
+@Tag("slow")
 final class HolderLossTest extends StoreNodes {
     @Test
     void shouldRestoreDamagedFramesFromAnotherNode() throws Exception {
+        contents = file(LONG_LENGTH);
         final VenationNode first = launch(1, null);
         final Digest root = put(first, contents);
         final VenationNode second = launch(2, first.invite(TimeUnit.HOURS.toMillis(1)));
@@ -124,6 +127,7 @@ final class HolderLossTest extends StoreNodes {
     /** The other node can still join the shard. */
     @Test
     void shouldReportADamagedFrameWithoutAnotherCopy() throws Exception {
+        contents = file(LONG_LENGTH);
         final VenationNode node = launch(1, null);
         put(node, contents);
         node.close();

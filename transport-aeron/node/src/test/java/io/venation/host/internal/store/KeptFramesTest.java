@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -84,6 +85,7 @@ final class KeptFramesTest {
 
     /** A step visits 64 slots, also free ones. */
     @Test
+    @Tag("slow")
     void shouldScrubWithinAWeekAfterASweep() {
         final int stepCount = 180; // fewer steps would have the longest pause
         final List<Digest> all = new ArrayList<>();

@@ -48,6 +48,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lets real nodes store frames. */
@@ -94,6 +95,7 @@ final class NetworkStoreTest extends StoreNodes {
 
     /** The overlay forgets a node after a week. The node that has invited it would accept it again. */
     @Test
+    @Tag("slow")
     void shouldExcludeANodeThatTheOverlayDoesNotKnow() throws Exception {
         final VenationNode first = launch(1, null);
         final NodeId forgotten = directory(2).keys().key().id();
@@ -111,6 +113,7 @@ final class NetworkStoreTest extends StoreNodes {
 
     /** The copies for another holder do not count. */
     @Test
+    @Tag("slow")
     void shouldCountTheFramesThatUsersRead() throws Exception {
         final VenationNode first = launch(1, null);
         final Digest root = put(first, contents);
@@ -119,6 +122,7 @@ final class NetworkStoreTest extends StoreNodes {
         assertEquals(0, readCount(first));
         while (readCount(second) == 0) {
             assertArrayEquals(contents, read(second, root));
+            TimeUnit.MILLISECONDS.sleep(200);
         }
     }
 
@@ -127,6 +131,7 @@ final class NetworkStoreTest extends StoreNodes {
      * node accepts puts with an older one.
      */
     @Test
+    @Tag("slow")
     void shouldStoreFilesAfterARecoveryOfTheLedger() throws Exception {
         final VenationNode first = launch(1, null);
         final VenationNode second = launch(2, first.invite(TimeUnit.HOURS.toMillis(1)));
@@ -153,6 +158,7 @@ final class NetworkStoreTest extends StoreNodes {
 
     /** A changed tree shares most frames with the old one, which a sweep can free before the pin. So the upload must offer them too. */
     @Test
+    @Tag("slow")
     void shouldOfferAllFramesOfAChangedTree() throws Exception {
         final VenationNode node = launch(1, null);
         try (DistributedCAM cam = node.cam()) {
@@ -186,7 +192,9 @@ final class NetworkStoreTest extends StoreNodes {
 
     /** The second file waits for space. If it got the reserve, the sweep could not write its marks. */
     @Test
+    @Tag("slow")
     void shouldSweepAFullDisk() throws Exception {
+        contents = file(LONG_LENGTH);
         final Path disk = Files.createDirectories(folder.resolve("1/frames"));
         assumeTrue(SmallDisk.mount(disk, "size=32m"), "this user may not mount");
         try (VenationNode node = launch(1, null);
@@ -215,6 +223,7 @@ final class NetworkStoreTest extends StoreNodes {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepAsManyCopiesAsTheOperatorWants() throws Exception {
         final VenationNode first = launch(context(1, null).copies(1));
         final Digest root = put(first, contents);
@@ -280,6 +289,7 @@ final class NetworkStoreTest extends StoreNodes {
 
     /** Requests with a wrong number once occupied all places for puts. */
     @Test
+    @Tag("slow")
     void shouldStoreAFileAfterWrongRequests() throws Exception {
         final VenationNode node = launch(1, null);
         try (RemoteStore user = new RemoteStore(node.address(), null, keys(node))) {
@@ -294,6 +304,7 @@ final class NetworkStoreTest extends StoreNodes {
     }
 
     @Test
+    @Tag("slow")
     void shouldBeginAStoreWithoutTheFounder() throws Exception {
         final VenationNode first = launch(withoutStore(1, null));
         final VenationNode second = launch(withoutStore(2, first.invite(TimeUnit.HOURS.toMillis(1))));
@@ -313,6 +324,7 @@ final class NetworkStoreTest extends StoreNodes {
     }
 
     @Test
+    @Tag("slow")
     void shouldRecordTheLastSweepBesideItsFrames() throws Exception {
         try (VenationNode node = launch(1, null);
                 DistributedCAM cam = node.cam()) {

@@ -45,15 +45,24 @@ import org.junit.jupiter.api.io.TempDir;
 public abstract class StoreNodes {
     static final int PORT_COUNT = 5;
 
+    /** Needs more than one put. Without the optimising compiler, TLS takes most of the time of a test with a longer file. */
+    static final int SHORT_LENGTH = 1_000_000;
+
+    /** For tests that damage a segment, fill a disk, or read ahead. */
+    static final int LONG_LENGTH = 5_000_000;
+
     @TempDir
     Path folder;
 
     final List<VenationNode> nodes = new ArrayList<>();
     final List<Throwable> errors = new CopyOnWriteArrayList<>();
-    final byte[] contents = new byte[5_000_000];
+    byte[] contents = file(SHORT_LENGTH);
 
-    StoreNodes() {
-        new Random(12_288).nextBytes(contents);
+    /** Returns the same random bytes in each run. */
+    static byte[] file(final int length) {
+        final byte[] bytes = new byte[length];
+        new Random(12_288).nextBytes(bytes);
+        return bytes;
     }
 
     @AfterEach
