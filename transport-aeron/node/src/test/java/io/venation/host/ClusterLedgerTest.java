@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ClusterLedgerTest extends LedgerNodes {
     /** The callback runs on the thread of the ledger. So that thread reads the arrays only after their change. */
     @Test
+    @Tag("slow")
     void shouldCopyTheArraysOfAProvisionalWrite() throws Exception {
         final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
         final ClusterLedger ledger = node.ledger();

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,6 +109,7 @@ final class DirectoryCheckTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldHaltWithoutItsPeersOrWithAnotherNetworkId() throws Exception {
         try (VenationNode first = launch("a", null)) {
             final Invitation invitation = first.invite(TimeUnit.HOURS.toMillis(1));

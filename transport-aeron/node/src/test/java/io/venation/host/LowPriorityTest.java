@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ class LowPriorityTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 15})
+    @Tag("slow")
     void shouldPutTheCompilerBelowTheCommand(final int added) throws Exception {
         final List<String> command = new ArrayList<>(List.of("nice", "-n", String.valueOf(added)));
         // One compiler thread of each kind, which lives as long as the JVM.

@@ -131,6 +131,7 @@ class VenationNodeTest {
 
     /** The node that has invited it is gone, and the remaining member has never met it. */
     @Test
+    @Tag("slow")
     void shouldReturnToItsNetworkWithANewJoinLine() throws Exception {
         final VenationNode first = launch(context("a"));
         final Invitation firstLine = first.invite(DAY_MS);

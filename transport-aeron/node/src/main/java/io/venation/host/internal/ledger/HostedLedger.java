@@ -367,6 +367,7 @@ public final class HostedLedger implements Ledger, AutoCloseable {
      *
      * @return the outcome. It fails if too many commands wait, or if the outcome is unknown.
      */
+    @SuppressWarnings("ReferenceEquality") // UNKNOWN is a sentinel
     public CompletableFuture<Outcome> submit(final DirectBuffer command, final boolean withReceipt) {
         final CompletableFuture<Outcome> result = new CompletableFuture<>();
         final long position = submit(command, 0, command.capacity(), withReceipt, outcome -> {

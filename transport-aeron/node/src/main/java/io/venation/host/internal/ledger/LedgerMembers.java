@@ -51,7 +51,7 @@ public final class LedgerMembers {
         return needsTrust;
     }
 
-    /** Returns whether a node is one of these members. Other nodes must not remove it from the network. */
+    /** Returns whether a node is one of the members that do not trust each other. Other nodes must not remove it from the network. */
     public boolean isProtected(final Digest id) {
         final Epoch latest = replica.node().history().latest();
         return latest.trust() == Epoch.Trust.NOBODY && latest.members().contains(id);

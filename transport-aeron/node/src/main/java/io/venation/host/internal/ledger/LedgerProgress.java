@@ -44,8 +44,8 @@ final class LedgerProgress {
     /** Adds the metrics of the ledger, with the lag of each known node that has reported its height. */
     void addTo(final Samples samples, final List<Member> members, final int waitingCount) {
         final long known = height;
-        samples.add(Metric.LEDGER_HEIGHT, known);
-        samples.add(Metric.LEDGER_UNCOPIED_HEIGHTS, Math.max(0, known - localHeight));
+        samples.add(Metric.LEDGER_HEIGHT, (double) known);
+        samples.add(Metric.LEDGER_UNCOPIED_HEIGHTS, (double) Math.max(0, known - localHeight));
         samples.add(Metric.LEDGER_WAITING_COMMANDS, waitingCount);
         final Map<String, Long> lags = new HashMap<>(); // a node can claim the address of another one
         for (final Member member : members) {

@@ -45,7 +45,7 @@ final class MemberReports {
                     ClusterCodec.encode((buffer, header) -> new PresentEncoder().wrapAndApplyHeader(buffer, 0, header));
             clusters.others().forEach(member -> output.accept(member, message));
         }
-        if (clusters.hasLostLog(latest) || latest.members().contains(self) && isStuck(node, latest)) {
+        if (clusters.hasLostLog(latest) || (latest.members().contains(self) && isStuck(node, latest))) {
             plan.onLogLost(self);
             final byte[] message =
                     ClusterCodec.encode((buffer, header) -> new LogLostEncoder().wrapAndApplyHeader(buffer, 0, header));

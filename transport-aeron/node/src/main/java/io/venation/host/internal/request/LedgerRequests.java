@@ -70,13 +70,13 @@ final class LedgerRequests {
             final DirectBuffer message,
             final MessageHeaderDecoder header)
             throws IOException {
-        switch (header.templateId()) {
+        return switch (header.templateId()) {
             case GetStateDecoder.TEMPLATE_ID -> {
                 final boolean isLatest = new GetStateDecoder()
                                 .wrapAndApplyHeader(message, 0, header)
                                 .isLatest()
                         == BooleanType.T;
-                return Waiting.onOtherThread(output, () -> {
+                yield Waiting.onOtherThread(output, () -> {
                     final StateProof known = isLatest ? null : ledger.states().proof();
                     AnswerSender.sendInParts(output, (known == null ? ledger.latest() : known).toBytes());
                 });
@@ -86,23 +86,22 @@ final class LedgerRequests {
                         new GetResolvedStateDecoder().wrapAndApplyHeader(message, 0, header);
                 final boolean isPrefix = get.isPrefix() == BooleanType.T;
                 final byte[] key = RequestCodec.bytes(get.keyLength(), TreeNodeLayout.MAX_KEY_LENGTH, get::getKey);
-                return Waiting.onOtherThread(output, () -> {
+                yield Waiting.onOtherThread(output, () -> {
                     final StateProof proof = ledger.isMain()
                             ? ledger.latest()
                             : node.namedLedgers().latest(ledger, key, isPrefix);
                     AnswerSender.sendInParts(output, proof.toBytes());
                 });
             }
-            case GetStatusDecoder.TEMPLATE_ID -> {
-                return Waiting.onOtherThread(() ->
+            case GetStatusDecoder.TEMPLATE_ID ->
+                Waiting.onOtherThread(() ->
                         AnswerSender.sendInParts(output, node.status(ledger).getBytes(UTF_8)));
-            }
             case SubmitForReceiptDecoder.TEMPLATE_ID -> {
                 final SubmitForReceiptDecoder submit =
                         new SubmitForReceiptDecoder().wrapAndApplyHeader(message, 0, header);
                 final UnsafeBuffer command = new UnsafeBuffer(
                         RequestCodec.bytes(submit.commandLength(), Ledger.COMMAND_LIMIT, submit::getCommand));
-                return Waiting.onOtherThread(
+                yield Waiting.onOtherThread(
                         output,
                         () -> AnswerSender.sendInParts(
                                 output,
@@ -113,14 +112,14 @@ final class LedgerRequests {
             case GetFrameDecoder.TEMPLATE_ID -> {
                 final GetFrameDecoder request = new GetFrameDecoder().wrapAndApplyHeader(message, 0, header);
                 final Digest frame = DigestCodec.digest(request::getDigest);
-                return Waiting.onOtherThread(() ->
+                yield Waiting.onOtherThread(() ->
                         AnswerSender.sendStateFrame(output, ledger.states().frame(frame)));
             }
             case SubmitDecoder.TEMPLATE_ID -> {
                 final byte[] command = RequestFields.command(message, header);
                 final boolean withReceipt =
                         StoreCommand.isOfWriter(command); // a confirmed root must survive the leader
-                return Waiting.onOtherThread(() -> {
+                yield Waiting.onOtherThread(() -> {
                     final long startNs = System.nanoTime();
                     answer(
                             ledger,
@@ -131,7 +130,7 @@ final class LedgerRequests {
             }
             case PutProvisionalDecoder.TEMPLATE_ID -> {
                 final ProvisionalRequests.Put put = ProvisionalRequests.put(message, header);
-                return Waiting.onOtherThread(() -> answer(
+                yield Waiting.onOtherThread(() -> answer(
                         ledger,
                         output,
                         ledger.provisional().putProvisional(put.key(), put.value()),
@@ -143,7 +142,7 @@ final class LedgerRequests {
             }
             case GetProvisionalDecoder.TEMPLATE_ID -> {
                 final byte[] prefix = ProvisionalRequests.prefix(message, header);
-                return Waiting.onOtherThread(() -> {
+                yield Waiting.onOtherThread(() -> {
                     final NodeClient.ProvisionalEntries all =
                             ledger.provisional().provisionalEntries(prefix);
                     AnswerSender.sendInParts(output, ProvisionalRequests.encode(all.waitingCount(), all.values()));
@@ -153,7 +152,7 @@ final class LedgerRequests {
                 final RecoverDecoder recover = new RecoverDecoder().wrapAndApplyHeader(message, 0, header);
                 final boolean isConfirmed = recover.isConfirmed() == BooleanType.T;
                 final List<NodeId> nodes = RequestFields.nodes(recover.nodesLength(), recover::getNodes);
-                return Waiting.onOtherThread(
+                yield Waiting.onOtherThread(
                         () -> recover(new LedgerRecovery(local, ledger), output, nodes, isConfirmed));
             }
             case ReplaceMembersDecoder.TEMPLATE_ID -> {
@@ -161,7 +160,7 @@ final class LedgerRequests {
                         new ReplaceMembersDecoder().wrapAndApplyHeader(message, 0, header);
                 final Epoch.Trust trust = RequestFields.trust(replace.trustsNobody());
                 final List<NodeId> nodes = RequestFields.members(replace.nodesLength(), replace::getNodes, trust);
-                return Waiting.onOtherThread(() -> {
+                yield Waiting.onOtherThread(() -> {
                     if (trust == Epoch.Trust.NOBODY && ledger.members().needsTrust()) {
                         AnswerSender.fail(
                                 output,
@@ -182,9 +181,9 @@ final class LedgerRequests {
             }
             default -> {
                 AnswerSender.fail(output, UNKNOWN_REQUEST);
-                return Waiting.NOTHING;
+                yield Waiting.NOTHING;
             }
-        }
+        };
     }
 
     private static void recover(

@@ -96,7 +96,7 @@ public final class NodeFiles {
     /** Returns whether a directory contains the frames that a node stores for its network. */
     public static boolean isOfNetwork(final Path store) {
         return Files.exists(store.resolve(FRAMES_MARKER))
-                || store.endsWith(FRAMES) && Files.exists(store.resolveSibling(NETWORK)); // of an earlier build
+                || (store.endsWith(FRAMES) && Files.exists(store.resolveSibling(NETWORK))); // of an earlier build
     }
 
     /** Returns the directory for the frames of the network. */
@@ -193,7 +193,7 @@ public final class NodeFiles {
             return null;
         }
         final String[] words =
-                new String(file, StandardCharsets.US_ASCII).strip().split(" ");
+                new String(file, StandardCharsets.US_ASCII).strip().split(" ", -1);
         try {
             return words.length == 3 && words[2].equals(keys.key().id().toString())
                     ? new Founding(Digest.parse(words[0]), Digest.parse(words[1]))
@@ -401,7 +401,7 @@ public final class NodeFiles {
                     : ByteBuffer.wrap(file).getInt(offset);
             final long end = (long) offset + RECORD_HEADER_LENGTH + length;
             if (length < 0 || end > file.length || !isRecord(file, offset, (int) end)) {
-                if (all.isEmpty() || length > 0 && end < file.length && !isEmpty(file, offset + Integer.BYTES)) {
+                if (all.isEmpty() || (length > 0 && end < file.length && !isEmpty(file, offset + Integer.BYTES))) {
                     throw damaged(protocol + suffix);
                 }
                 break;

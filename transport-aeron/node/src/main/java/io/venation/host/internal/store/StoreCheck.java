@@ -157,6 +157,7 @@ final class StoreCheck {
     }
 
     /** Lets the nodes verify the next frames. Asks again if the holders have changed, because the old ones free their copies. */
+    @SuppressWarnings("ReferenceEquality") // an unchanged map is the same object
     private void check() throws IOException {
         final Map<Digest, List<Digest>> missing = new HashMap<>();
         final Set<Digest> found = new HashSet<>();

@@ -177,6 +177,7 @@ public final class StoreClient implements RootedStore {
         return found != NOT_FOUND;
     }
 
+    /** Puts all frames that are reachable from a root again. Returns false if one is missing. */
     public boolean offer(final Digest root) {
         final boolean[] isWhole = {true};
         final RootWalk walk = new RootWalk(this, kernels, DigestAlgorithm.BLAKE3);
@@ -322,7 +323,7 @@ public final class StoreClient implements RootedStore {
 
     @Override
     public boolean contains(final long wanted) {
-        return upload.contains(Digest.read(wanted)) || upload.hasForgotten() && offerOne(wanted);
+        return upload.contains(Digest.read(wanted)) || (upload.hasForgotten() && offerOne(wanted));
     }
 
     // ---- the rest

@@ -58,6 +58,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Disturbs the only member of a cluster, and reads its log. */
+@Tag("slow")
 final class EpochMemberTest extends LedgerNodes {
     private static final String IPC = "aeron:ipc?term-length=64k";
 
@@ -89,7 +90,6 @@ final class EpochMemberTest extends LedgerNodes {
 
     /** With Aeron's defaults, an answered command is only in the page cache. */
     @Test
-    @Tag("slow")
     void shouldForceTheLogBeforeItAnswers() throws Exception {
         final Path events = folder.resolve("events.jfr");
         try (Recording recording = new Recording()) {
@@ -129,7 +129,6 @@ final class EpochMemberTest extends LedgerNodes {
 
     /** For example, the disk is full. */
     @Test
-    @Tag("slow")
     void shouldJoinAnEpochLater() throws Exception {
         final Path log = folder.resolve("a/ledger/epoch-1-0");
         Files.createDirectories(log.getParent());
@@ -143,7 +142,6 @@ final class EpochMemberTest extends LedgerNodes {
 
     /** Aeron ends a member, for example if the disk is full. */
     @Test
-    @Tag("slow")
     void shouldStartAMemberAgain() throws Exception {
         final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
         final Outcome outcome = put(node, "blue", true);
@@ -157,7 +155,6 @@ final class EpochMemberTest extends LedgerNodes {
 
     /** For example, the disk was full when the member stored its state. */
     @Test
-    @Tag("slow")
     void shouldStartAMemberAgainAfterAFailure() throws Exception {
         final AtomicBoolean isFull = new AtomicBoolean();
         application = store -> new FullDiskMap(new OrderedMap(store), isFull);
@@ -175,7 +172,6 @@ final class EpochMemberTest extends LedgerNodes {
     /** An election cannot succeed if the committed position is inside the last entry, or after the end of the log. */
     @ParameterizedTest
     @ValueSource(longs = {-32, 32})
-    @Tag("slow")
     void shouldStartAMemberAgainAfterAWrongCommit(final long difference) throws Exception {
         final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
         put(node, "blue", true);
@@ -266,7 +262,6 @@ final class EpochMemberTest extends LedgerNodes {
 
     /** If two timers have the same id, a follower can ignore one of them. As the leader, it would then not sign the last commands. */
     @Test
-    @Tag("slow")
     void shouldGiveEachTimerItsOwnId() throws Exception {
         final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
         List<Long> ids = List.of();
@@ -298,7 +293,6 @@ final class EpochMemberTest extends LedgerNodes {
 
     /** The running member still has the right state, so it can hand it over to a new log. */
     @Test
-    @Tag("slow")
     void shouldBeginANewLogIfTheArchiveFindsDamage() throws Exception {
         final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
         put(node, "PAID-IN-FULL", true);

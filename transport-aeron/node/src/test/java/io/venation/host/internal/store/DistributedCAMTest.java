@@ -237,6 +237,7 @@ final class DistributedCAMTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldBeginAnUploadAgainAfterARefusal() {
         final boolean[] hasRefused = {false};
         try (DistributedCAM cam = refusing(command -> {

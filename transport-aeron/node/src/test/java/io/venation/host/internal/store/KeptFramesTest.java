@@ -222,6 +222,7 @@ final class KeptFramesTest {
 
     /** Without the record, the node would confirm after a restart that a new holder has all its frames. */
     @Test
+    @Tag("slow")
     void shouldRecordADamagedFrameAfterAFailedWrite() throws IOException {
         final NodeFiles directory = new NodeFiles(folder, new KeyDirectory(folder, new char[0]));
         final CompletableFuture<String> problem = new CompletableFuture<>();

@@ -54,6 +54,7 @@ import org.junit.jupiter.api.Test;
 /** Lets real nodes store frames. */
 final class NetworkStoreTest extends StoreNodes {
     @Test
+    @Tag("slow")
     void shouldReadAFileThatAnotherNodeHasStored() throws Exception {
         final VenationNode first = launch(1, null);
         final Digest root = put(first, contents);
@@ -131,7 +132,6 @@ final class NetworkStoreTest extends StoreNodes {
      * node accepts puts with an older one.
      */
     @Test
-    @Tag("slow")
     void shouldStoreFilesAfterARecoveryOfTheLedger() throws Exception {
         final VenationNode first = launch(1, null);
         final VenationNode second = launch(2, first.invite(TimeUnit.HOURS.toMillis(1)));
