@@ -1,7 +1,7 @@
 package io.venation.host;
 
 import io.venation.cam.DeduplicationNetwork.Result.Stored;
-import io.venation.host.internal.store.StoreClient;
+import io.venation.host.internal.store.NetworkStoreClient;
 import io.venation.receipt.Digest;
 import io.venation.security.KeyDirectory;
 import io.venation.store.RootedStore;
@@ -22,9 +22,9 @@ import java.util.Optional;
  * <p>One thread. {@link #force}, {@link #position} and {@link #durablePosition} may be called from others.
  */
 public final class DistributedCAM implements RootedStore {
-    private final StoreClient client;
+    private final NetworkStoreClient client;
 
-    DistributedCAM(final StoreClient client) {
+    DistributedCAM(final NetworkStoreClient client) {
         this.client = client;
     }
 
@@ -39,7 +39,7 @@ public final class DistributedCAM implements RootedStore {
      */
     public static DistributedCAM connect(final String address, final String node, final KeyDirectory keys)
             throws IOException {
-        return new DistributedCAM(StoreClient.connect(address, node, keys));
+        return new DistributedCAM(NetworkStoreClient.connect(address, node, keys));
     }
 
     /**

@@ -1,6 +1,6 @@
 package io.venation.host;
 
-import io.venation.host.internal.connection.NodeConnection;
+import io.venation.host.internal.connection.RequestConnection;
 import io.venation.host.internal.runtime.Founding;
 import io.venation.host.internal.runtime.NodeFiles;
 import io.venation.node.Message;
@@ -62,7 +62,7 @@ final class FirstStart {
             founding = requireNoOtherLedger(
                     directory, Founding.by(directory.keys().key().id().digest()));
             if (context.invitation != null) { // the guest is alone in a network of its own
-                ask(context, List.of(), NodeConnection::work);
+                ask(context, List.of(), RequestConnection::work);
                 directory.entry(context.invitation);
             }
             if (directory.lastAddress() != null) { // a node of another network has run here
@@ -115,7 +115,7 @@ final class FirstStart {
         directory.joinedAgainWith(context.invitation);
     }
 
-    private static Founding join(final NodeConnection client, final NodeContext context) throws IOException {
+    private static Founding join(final RequestConnection client, final NodeContext context) throws IOException {
         return client.join(context.invitation.secret(), context.usesStore, context.ledgerTrust);
     }
 
@@ -161,7 +161,7 @@ final class FirstStart {
 
     /** A request to the node that has made the join line. */
     private interface Request<T> {
-        T run(NodeConnection client) throws IOException;
+        T run(RequestConnection client) throws IOException;
     }
 
     private static <T> T ask(final NodeContext context, final List<Permission> permissions, final Request<T> request)
@@ -181,11 +181,12 @@ final class FirstStart {
         final String name = directory.entryName(invitation);
         final long startNs = System.nanoTime();
         while (true) {
-            try (NodeConnection client = new NodeConnection(source, invitation.address(), name, directory.keys())) {
+            try (RequestConnection client =
+                    new RequestConnection(source, invitation.address(), name, directory.keys())) {
                 final T answer = request.run(client);
                 directory.keys().changeTrusted(nodes -> nodes.find(member.id()) == null ? nodes.with(member) : nodes);
                 return answer;
-            } catch (final NodeConnection.UnreachableException e) { // the member may be starting too
+            } catch (final RequestConnection.UnreachableException e) { // the member may be starting too
                 if (System.nanoTime() - startNs > JOIN_NS) {
                     throw e;
                 }

@@ -27,9 +27,9 @@ import io.venation.codec.node.ToldDecoder;
 import io.venation.frame.LatticeFrame;
 import io.venation.host.internal.connection.DigestCodec;
 import io.venation.host.internal.connection.LedgerTimeouts;
-import io.venation.host.internal.connection.NodeConnection;
 import io.venation.host.internal.connection.ProvisionalRequests;
 import io.venation.host.internal.connection.RequestCodec;
+import io.venation.host.internal.connection.RequestConnection;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.CommandResult;
 import io.venation.ledger.CommitReceipt;
@@ -101,17 +101,17 @@ public final class NodeClient implements AutoCloseable {
      */
     public record ProvisionalEntries(int waitingCount, NavigableMap<byte[], byte[]> values) {}
 
-    private final NodeConnection connection;
+    private final RequestConnection connection;
     /** See {@link #selectLedger}. */
     private String ledger;
     /** The members that have signed the last receipt of the selected ledger, or null. */
     private EpochHistory history;
 
-    private NodeClient(final NodeConnection connection) {
+    private NodeClient(final RequestConnection connection) {
         this.connection = connection;
     }
 
-    NodeConnection connection() {
+    RequestConnection connection() {
         return connection;
     }
 
@@ -126,7 +126,7 @@ public final class NodeClient implements AutoCloseable {
      */
     public static NodeClient connect(final String address, final String node, final KeyDirectory keys)
             throws IOException {
-        return new NodeClient(new NodeConnection(null, address, node, keys));
+        return new NodeClient(new RequestConnection(null, address, node, keys));
     }
 
     /** The node would end the connection after a longer argument. */
@@ -170,7 +170,7 @@ public final class NodeClient implements AutoCloseable {
      */
     public synchronized String status() throws IOException {
         sendToLedger((buffer, header) -> new GetStatusEncoder().wrapAndApplyHeader(buffer, 0, header));
-        return new String(connection.answerInParts(NodeConnection.ANSWER_MS), UTF_8);
+        return new String(connection.answerInParts(RequestConnection.ANSWER_MS), UTF_8);
     }
 
     /**
@@ -187,7 +187,7 @@ public final class NodeClient implements AutoCloseable {
                 .wrapAndApplyHeader(buffer, 0, header)
                 .deadlineMs(deadlineMs)
                 .putData(data, 0, data.length));
-        final ToldDecoder told = connection.answer(new ToldDecoder(), deadlineMs + NodeConnection.ANSWER_MS);
+        final ToldDecoder told = connection.answer(new ToldDecoder(), deadlineMs + RequestConnection.ANSWER_MS);
         final int liveCount = (int) told.liveCount();
         final int deliveredCount = (int) told.deliveredCount();
         final long durationNs = told.durationNs();
@@ -206,7 +206,7 @@ public final class NodeClient implements AutoCloseable {
         final byte[] id = DigestCodec.encode(List.of(node.digest()));
         connection.send((buffer, header) ->
                 new RemoveEncoder().wrapAndApplyHeader(buffer, 0, header).putNode(id, 0, id.length));
-        connection.answer(new RemovedDecoder(), NodeConnection.ANSWER_MS);
+        connection.answer(new RemovedDecoder(), RequestConnection.ANSWER_MS);
     }
 
     /**
@@ -221,7 +221,7 @@ public final class NodeClient implements AutoCloseable {
         sendToLedger((buffer, header) -> new GetStateEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .isLatest(isLatest ? BooleanType.T : BooleanType.F));
-        return checkedState(LedgerTimeouts.LEDGER_MS + NodeConnection.ANSWER_MS);
+        return checkedState(LedgerTimeouts.LEDGER_MS + RequestConnection.ANSWER_MS);
     }
 
     /**
@@ -242,7 +242,7 @@ public final class NodeClient implements AutoCloseable {
                 .isPrefix(isPrefix ? BooleanType.T : BooleanType.F)
                 .putKey(key, 0, key.length));
         return checkedState(3 * LedgerTimeouts.LEDGER_MS
-                + NodeConnection.ANSWER_MS); // a state, the transactions, and another state
+                + RequestConnection.ANSWER_MS); // a state, the transactions, and another state
     }
 
     /**
@@ -270,7 +270,7 @@ public final class NodeClient implements AutoCloseable {
                 .putNodes(ids, 0, ids.length)
                 .putName(text, 0, text.length));
         return connection
-                .answer(new LedgerCreatedDecoder(), LedgerTimeouts.MEMBERS_MS + NodeConnection.ANSWER_MS)
+                .answer(new LedgerCreatedDecoder(), LedgerTimeouts.MEMBERS_MS + RequestConnection.ANSWER_MS)
                 .missingCount();
     }
 
@@ -309,7 +309,7 @@ public final class NodeClient implements AutoCloseable {
             sendToLedger((buffer, header) ->
                     new GetFrameEncoder().wrapAndApplyHeader(buffer, 0, header).putDigest(bytes, 0, bytes.length));
             final StateFrameDecoder answer =
-                    connection.answer(new StateFrameDecoder(), LedgerTimeouts.LEDGER_MS + NodeConnection.ANSWER_MS);
+                    connection.answer(new StateFrameDecoder(), LedgerTimeouts.LEDGER_MS + RequestConnection.ANSWER_MS);
             final byte[] frame = new byte[LatticeFrame.LENGTH];
             answer.getFrame(frame, 0, frame.length);
             if (!Digest.of(frame).equals(digest)) {
@@ -335,7 +335,7 @@ public final class NodeClient implements AutoCloseable {
         sendToLedger((buffer, header) ->
                 new SubmitEncoder().wrapAndApplyHeader(buffer, 0, header).putCommand(command, 0, command.length));
         final SubmittedDecoder submitted =
-                connection.answer(new SubmittedDecoder(), LedgerTimeouts.LEDGER_MS + NodeConnection.ANSWER_MS);
+                connection.answer(new SubmittedDecoder(), LedgerTimeouts.LEDGER_MS + RequestConnection.ANSWER_MS);
         final byte[] result = new byte[submitted.resultLength()];
         submitted.getResult(result, 0, result.length);
         return new Submission(
@@ -354,7 +354,7 @@ public final class NodeClient implements AutoCloseable {
         final long startNs = System.nanoTime();
         CommitReceipt receipt = null;
         try {
-            receipt = submitForReceipt(command, LedgerTimeouts.LEDGER_MS + NodeConnection.ANSWER_MS);
+            receipt = submitForReceipt(command, LedgerTimeouts.LEDGER_MS + RequestConnection.ANSWER_MS);
             final long durationNs = System.nanoTime() - startNs;
             final CommandResult applied = receipt.applied();
             if (!Arrays.equals(applied.command(), command)
@@ -365,7 +365,7 @@ public final class NodeClient implements AutoCloseable {
                     new Outcome(applied.height(), applied.index(), applied.result(), receipt), durationNs);
         } catch (final IOException e) {
             if (receipt == null
-                    && e instanceof NodeConnection.ReportedException
+                    && e instanceof RequestConnection.ReportedException
                     && !e.getMessage().contains(LedgerTimeouts.LATE_EFFECT)) {
                 throw e;
             }
@@ -400,7 +400,7 @@ public final class NodeClient implements AutoCloseable {
         }
         sendToLedger((buffer, header) -> ProvisionalRequests.put(buffer, header, key, value));
         return (int) connection
-                .answer(new ProvisionalPutDecoder(), LedgerTimeouts.LEDGER_MS + NodeConnection.ANSWER_MS)
+                .answer(new ProvisionalPutDecoder(), LedgerTimeouts.LEDGER_MS + RequestConnection.ANSWER_MS)
                 .nodeCount();
     }
 
@@ -413,7 +413,8 @@ public final class NodeClient implements AutoCloseable {
     public synchronized ProvisionalEntries provisional(final byte... prefix) throws IOException {
         requireLength("prefix", prefix, TreeNodeLayout.MAX_KEY_LENGTH);
         sendToLedger((buffer, header) -> ProvisionalRequests.get(buffer, header, prefix));
-        return ProvisionalRequests.decode(connection.answerInParts(NodeConnection.ANSWER_MS), ProvisionalEntries::new);
+        return ProvisionalRequests.decode(
+                connection.answerInParts(RequestConnection.ANSWER_MS), ProvisionalEntries::new);
     }
 
     /**
@@ -433,7 +434,7 @@ public final class NodeClient implements AutoCloseable {
                 .trustsNobody(trust == Epoch.Trust.NOBODY ? BooleanType.T : BooleanType.F)
                 .putNodes(ids, 0, ids.length));
         return connection
-                .answer(new MembersReplacedDecoder(), LedgerTimeouts.MEMBERS_MS + NodeConnection.ANSWER_MS)
+                .answer(new MembersReplacedDecoder(), LedgerTimeouts.MEMBERS_MS + RequestConnection.ANSWER_MS)
                 .missingCount();
     }
 
@@ -454,7 +455,7 @@ public final class NodeClient implements AutoCloseable {
                 .isConfirmed(isConfirmed ? BooleanType.T : BooleanType.F)
                 .putNodes(ids, 0, ids.length));
         final RecoveredDecoder answer =
-                connection.answer(new RecoveredDecoder(), LedgerTimeouts.MEMBERS_MS + NodeConnection.ANSWER_MS);
+                connection.answer(new RecoveredDecoder(), LedgerTimeouts.MEMBERS_MS + RequestConnection.ANSWER_MS);
         final byte[] members = new byte[answer.membersLength()];
         answer.getMembers(members, 0, members.length);
         final byte[] lost = new byte[answer.lostLength()];

@@ -2,7 +2,7 @@ package io.venation.host;
 
 import io.venation.cam.ShardMap;
 import io.venation.guest.ProofOfWork;
-import io.venation.host.internal.runtime.HostPort;
+import io.venation.host.internal.runtime.NodeAddress;
 import io.venation.host.internal.runtime.NodeFiles;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.StateMachine;
@@ -73,7 +73,7 @@ public final class NodeContext {
 
     /** Returns the address at which the node listens. */
     InetSocketAddress listenAddress() throws IOException {
-        final InetSocketAddress address = HostPort.parse(listen);
+        final InetSocketAddress address = NodeAddress.parse(listen);
         return new InetSocketAddress(InetAddress.getByName(address.getHostString()), address.getPort());
     }
 

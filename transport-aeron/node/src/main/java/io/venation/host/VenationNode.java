@@ -27,8 +27,8 @@ import io.venation.host.internal.runtime.NodeThread;
 import io.venation.host.internal.runtime.ProtocolHost;
 import io.venation.host.internal.store.FrameMessages;
 import io.venation.host.internal.store.NetworkStore;
+import io.venation.host.internal.store.NetworkStoreClient;
 import io.venation.host.internal.store.StoreAccess;
-import io.venation.host.internal.store.StoreClient;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerDefinition;
@@ -772,7 +772,7 @@ public final class VenationNode implements AutoCloseable {
      * @throws IllegalStateException if {@link NodeContext#store} has not been called.
      */
     public DistributedCAM cam() {
-        return new DistributedCAM(new StoreClient(requireStore()));
+        return new DistributedCAM(new NetworkStoreClient(requireStore()));
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.venation.host.internal.cluster;
 
 import io.venation.aeron.ChannelNodes;
-import io.venation.host.internal.runtime.HostPort;
+import io.venation.host.internal.runtime.NodeAddress;
 import io.venation.receipt.Digest;
 import io.venation.security.DatagramKeys;
 import io.venation.security.NodeId;
@@ -71,7 +71,7 @@ public final class NodeChannels implements ChannelNodes {
             return null; // the host of another channel
         }
         try {
-            return address == null ? UNKNOWN : HostPort.parse(address);
+            return address == null ? UNKNOWN : NodeAddress.parse(address);
         } catch (final IllegalArgumentException e) {
             return UNKNOWN; // a faulty node can sign any text as its address
         }

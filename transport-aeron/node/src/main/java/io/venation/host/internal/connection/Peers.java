@@ -1,6 +1,6 @@
 package io.venation.host.internal.connection;
 
-import io.venation.host.internal.runtime.HostPort;
+import io.venation.host.internal.runtime.NodeAddress;
 import io.venation.host.internal.runtime.NodeThread;
 import io.venation.receipt.Digest;
 import io.venation.security.ConnectionHandler;
@@ -375,7 +375,7 @@ public final class Peers implements AutoCloseable {
             final ConnectionHandler handler,
             final NanoClock clock)
             throws IOException {
-        final InetSocketAddress listener = HostPort.parse(address);
+        final InetSocketAddress listener = NodeAddress.parse(address);
         return SecureClient.open(source, listener.getHostString(), listener.getPort(), node, keys, handler, clock);
     }
 

@@ -3,7 +3,7 @@ package io.venation.host.internal.guest;
 import io.venation.guest.ProofOfWork;
 import io.venation.hashing.Kernels;
 import io.venation.host.Invitation;
-import io.venation.host.internal.connection.NodeConnection;
+import io.venation.host.internal.connection.RequestConnection;
 import io.venation.host.internal.runtime.NodeFiles;
 import io.venation.ledger.Beacon;
 import io.venation.receipt.Digest;
@@ -91,20 +91,20 @@ public final class Visitor implements AutoCloseable {
         }
     }
 
-    private NodeConnection connect() throws IOException {
-        return new NodeConnection(null, entry.address(), directory.entryName(entry), directory.keys());
+    private RequestConnection connect() throws IOException {
+        return new RequestConnection(null, entry.address(), directory.entryName(entry), directory.keys());
     }
 
     private void visit() throws IOException {
-        final NodeConnection.Work work;
-        try (NodeConnection client = connect()) {
+        final RequestConnection.Work work;
+        try (RequestConnection client = connect()) {
             work = client.work();
         }
         if (work.day() == 0) {
             throw new IOException(entry.address() + " has not read the ledger yet");
         }
         final long nonce = nonce(work);
-        try (NodeConnection client = connect()) { // a stranger is soon disconnected
+        try (RequestConnection client = connect()) { // a stranger is soon disconnected
             client.prove(work.beacon(), nonce);
         }
         copies.connect(entry, directory);
@@ -123,7 +123,7 @@ public final class Visitor implements AutoCloseable {
     }
 
     /** Returns the nonce of a proof. Works for it if the last proof is for another beacon or another key. */
-    private long nonce(final NodeConnection.Work work) throws IOException {
+    private long nonce(final RequestConnection.Work work) throws IOException {
         final ProofOfWork proofs = new ProofOfWork(Kernels.select(), work.network(), zeroBits, ProofOfWork.BATCH_COUNT);
         proofs.open(work.beacon(), self);
         final byte[] last = proof == null ? savedProof() : proof;

@@ -49,7 +49,7 @@ public class FrameMessages {
 
     /** Most frames that are on their way to one user. */
     private static final int ANSWER_LIMIT = 1_024;
-    /** Most frames that nodes verify for one user. A {@link StoreCheck} sends 1,024 digests to up to 7 nodes, of which some may not answer. */
+    /** Most frames that nodes verify for one user. A {@link HolderCheck} sends 1,024 digests to up to 7 nodes, of which some may not answer. */
     private static final int CHECK_LIMIT = 8_192;
 
     /** A process that stores frames over a connection. */

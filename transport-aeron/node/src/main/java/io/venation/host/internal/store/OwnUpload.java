@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 
 /**
- * The upload of a {@link StoreClient}. The first put opens it in the ledger, and a command that adds a root ends it.
+ * The upload of a {@link NetworkStoreClient}. The first put opens it in the ledger, and a command that adds a root ends it.
  *
  * <p>If a put fails, {@link #force} reports it, or else the next put. Another upload begins after that. See {@link #isWhole}.
  *
@@ -142,7 +142,7 @@ final class OwnUpload {
         hasForgotten = false;
     }
 
-    /** Implements {@link StoreClient#putVerified}. */
+    /** Implements {@link NetworkStoreClient#putVerified}. */
     long put(final long frames, final long stride, final int count, final long mask, final long digests) {
         if (count > 0 && !isOpen()) {
             open(); // first, because it can fail
@@ -235,7 +235,7 @@ final class OwnUpload {
         return hasForgotten;
     }
 
-    /** Implements {@link StoreClient#force}. */
+    /** Implements {@link NetworkStoreClient#force}. */
     void force() {
         final Entry upload = current;
         final long target = putCount;
@@ -267,7 +267,7 @@ final class OwnUpload {
         return isFinished(position) && (upload == null || upload.failure.get() == null) ? position : 0;
     }
 
-    /** Implements {@link StoreClient#copies}. */
+    /** Implements {@link NetworkStoreClient#copies}. */
     Optional<Stored> copies() {
         return Optional.ofNullable(fewest.get());
     }
@@ -300,7 +300,7 @@ final class OwnUpload {
         isAfterFailure = false;
     }
 
-    /** Implements {@link StoreClient#endUploads}. */
+    /** Implements {@link NetworkStoreClient#endUploads}. */
     boolean endAll(final StoreAccess other) throws IOException {
         for (final Digest secret : List.copyOf(secrets)) {
             if (other.submit(StoreCommand.abort(secret)) != StoreLedger.REFUSED || !unanswered.contains(secret)) {

@@ -24,7 +24,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Reads frames for a {@link StoreClient}, several requests at a time, also those that it will probably need next. One thread. */
+/** Reads frames for a {@link NetworkStoreClient}, several requests at a time, also those that it will probably need next. One thread. */
 final class ParallelReads {
     /** Most frames that are on their way to this object. */
     private static final int WINDOW = 8 * FrameTransfers.REQUEST_LIMIT;

@@ -16,9 +16,9 @@ import io.venation.codec.node.ReadFramesDecoder;
 import io.venation.codec.node.ReadFramesEncoder;
 import io.venation.host.NodeClient;
 import io.venation.host.internal.connection.DigestCodec;
-import io.venation.host.internal.connection.NodeConnection;
 import io.venation.host.internal.connection.Peers;
 import io.venation.host.internal.connection.RequestCodec;
+import io.venation.host.internal.connection.RequestConnection;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.StateProof;
 import io.venation.receipt.Digest;
@@ -225,7 +225,7 @@ public final class RemoteStore implements StoreAccess, ConnectionHandler {
 
     @Override
     public void onLost() {
-        fail(new IOException(NodeConnection.LOST));
+        fail(new IOException(RequestConnection.LOST));
     }
 
     @Override

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 
-/** Gives a {@link StoreClient} the store of a network, in the process of a node or from another one. Thread-safe. */
+/** Gives a {@link NetworkStoreClient} the store of a network, in the process of a node or from another one. Thread-safe. */
 public interface StoreAccess extends AutoCloseable {
     /** Most frames per {@link #put}. */
     int PUT_LIMIT = 64;

@@ -46,7 +46,7 @@ record SweepMarks(Digest root, long frameCount) {
      * @throws IOException if a frame is missing or damaged. Nothing may be freed then.
      */
     static SweepMarks write(final StoreAccess access, final State state) throws IOException {
-        final StoreClient store = StoreClient.ofSweep(access, state.sweep());
+        final NetworkStoreClient store = NetworkStoreClient.ofSweep(access, state.sweep());
         final Set<Digest> wanted = new HashSet<>();
         final RootWalk walk = new RootWalk(store, Kernels.select(), DigestAlgorithm.BLAKE3);
         for (final Digest root : StoreLedger.roots(access.ledger())) {
@@ -86,7 +86,7 @@ record SweepMarks(Digest root, long frameCount) {
      */
     private static void requireFrames(final StoreAccess access, final Set<Digest> wanted) throws IOException {
         final Set<Digest> missing = new HashSet<>();
-        new StoreCheck(access, new NetworkCheck.Listener() {
+        new HolderCheck(access, new NetworkCheck.Listener() {
                     @Override
                     public void onProgress(final long frameCount) {
                         // the caller has no use for it
@@ -106,7 +106,7 @@ record SweepMarks(Digest root, long frameCount) {
         }
     }
 
-    private static Digest write(final StoreClient store, final ShardMap map, final Set<Digest> wanted) {
+    private static Digest write(final NetworkStoreClient store, final ShardMap map, final Set<Digest> wanted) {
         final Digest[] sorted = wanted.toArray(new Digest[0]);
         Arrays.sort(
                 sorted,
@@ -128,7 +128,7 @@ record SweepMarks(Digest root, long frameCount) {
 
     /** Reads the frames of a shard. */
     static Set<Digest> read(final StoreAccess access, final Digest marks, final int shard) throws IOException {
-        final ObjectReader reader = ObjectReader.trusting(new StoreClient(access)); // it has verified the frames
+        final ObjectReader reader = ObjectReader.trusting(new NetworkStoreClient(access)); // it has verified the frames
         reader.open(marks);
         final ByteBuffer head = ByteBuffer.allocateDirect(HEAD_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
         reader.read(0, head);

@@ -18,8 +18,8 @@ import io.venation.host.NodeContext;
 import io.venation.host.NodeDirectory;
 import io.venation.host.NodeParts;
 import io.venation.host.VenationNode;
-import io.venation.host.internal.connection.NodeConnection;
-import io.venation.host.internal.store.StoreNodes;
+import io.venation.host.internal.connection.RequestConnection;
+import io.venation.host.internal.store.HolderNodes;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.OrderedMap;
@@ -123,7 +123,7 @@ final class GuestTest {
     void shouldReadAndProvideExtraCopies() throws Exception {
         final Set<Digest> held = chooseKey();
         VenationNode first = launchPublic();
-        final Digest root = StoreNodes.put(first, contents);
+        final Digest root = HolderNodes.put(first, contents);
         NodeParts.ledger(first)
                 .submit(new UnsafeBuffer(OrderedMap.put(KEY, VALUE)), true)
                 .join();
@@ -143,7 +143,7 @@ final class GuestTest {
         assertChangesNothing(first);
         assertRefusesAThief(first);
         assertReadsTheLatestState(first, guest);
-        StoreNodes.damage(folder.resolve("public/frames/segment-00000000"));
+        HolderNodes.damage(folder.resolve("public/frames/segment-00000000"));
         for (final Digest frame : held) {
             byte[] found = first.frame(frame);
             while (found == null) {
@@ -187,7 +187,7 @@ final class GuestTest {
         try (DistributedCAM store = DistributedCAM.connect(first.address(), null, keys)) {
             final ObjectWriter writer = new ObjectWriter(store);
             writer.write(VALUE, 0, VALUE.length);
-            assertThrows(UncheckedIOException.class, () -> StoreNodes.pin(store, writer.finish()));
+            assertThrows(UncheckedIOException.class, () -> HolderNodes.pin(store, writer.finish()));
         }
         try (NodeClient client = NodeClient.connect(first.address(), null, keys)) {
             assertThrows(IOException.class, () -> client.submit(OrderedMap.put(KEY, KEY)));
@@ -220,7 +220,7 @@ final class GuestTest {
             final ObjectWriter writer = new ObjectWriter(store);
             writer.write(KEY, 0, KEY.length);
             final Digest root = writer.finish();
-            StoreNodes.pin(store, root);
+            HolderNodes.pin(store, root);
             assertTrue(store.roots().containsKey(root));
         }
     }
@@ -237,7 +237,7 @@ final class GuestTest {
         } while (work.check(nonce) != null);
         keys.changeTrusted(trusted -> trusted.with(TrustedNode.unnamed(first.id(), List.of(), "")));
         try (NodeClient client = NodeClient.connect(first.address(), null, keys)) {
-            final NodeConnection connection = NodeParts.connection(client);
+            final RequestConnection connection = NodeParts.connection(client);
             assertEquals(beacon, connection.work().beacon());
             final String invalid = assertThrows(IOException.class, () -> connection.prove(beacon, nonce))
                     .getMessage();

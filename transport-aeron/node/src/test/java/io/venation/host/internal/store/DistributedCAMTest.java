@@ -24,9 +24,9 @@ import io.venation.host.NodeDirectory;
 import io.venation.host.NodeParts;
 import io.venation.host.VenationNode;
 import io.venation.host.internal.connection.DigestCodec;
-import io.venation.host.internal.connection.NodeConnection;
 import io.venation.host.internal.connection.RequestCodec;
-import io.venation.host.internal.runtime.HostPort;
+import io.venation.host.internal.connection.RequestConnection;
+import io.venation.host.internal.runtime.NodeAddress;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.Epoch;
 import io.venation.object.FrameFault;
@@ -79,7 +79,7 @@ final class DistributedCAMTest {
     private Path folder;
 
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
-    private byte[] contents = StoreNodes.file(10 * LatticeFrame.LENGTH);
+    private byte[] contents = HolderNodes.file(10 * LatticeFrame.LENGTH);
     private final Arena arena = Arena.ofAuto();
     private final long frame = arena.allocate(LatticeFrame.LENGTH, 64).address();
     private final long digest = arena.allocate(32, 8).address();
@@ -159,7 +159,7 @@ final class DistributedCAMTest {
     @Tag("slow")
     void shouldFailAtOnceIfTheConnectionIsLost() throws Exception {
         final int port = FreePort.find();
-        final Relay relay = new Relay(port, HostPort.parse(node.address()).getPort());
+        final Relay relay = new Relay(port, NodeAddress.parse(node.address()).getPort());
         try (RemoteStore store = new RemoteStore("127.0.0.1:" + port, null, access.keys())) {
             store.check(node.id().digest(), false, List.of(Digest.of())).join();
             relay.close();
@@ -172,7 +172,7 @@ final class DistributedCAMTest {
                     failure = e;
                 }
             }
-            assertEquals(NodeConnection.LOST, failure.getMessage());
+            assertEquals(RequestConnection.LOST, failure.getMessage());
         } finally {
             relay.close();
         }
@@ -255,22 +255,22 @@ final class DistributedCAMTest {
     @Test
     @Tag("slow")
     void shouldContinueAfterAFailedPut() throws Exception {
-        contents = StoreNodes.file(2 * StoreAccess.PUT_LIMIT * LatticeFrame.LENGTH);
+        contents = HolderNodes.file(2 * StoreAccess.PUT_LIMIT * LatticeFrame.LENGTH);
         final LosingPut losing = new LosingPut();
         try (DistributedCAM cam = NodeParts.cam(losing)) {
             final Digest root = write(cam);
             losing.fail();
             assertThrows(UncheckedIOException.class, cam::force);
             assertThrows(UncheckedIOException.class, cam::force);
-            assertFalse(StoreNodes.pin(cam, root));
+            assertFalse(HolderNodes.pin(cam, root));
             root.write(digest);
             assertTrue(cam.copy(digest, frame));
             cam.put(frame, LatticeFrame.LENGTH, 1, digest);
             cam.force();
-            assertFalse(StoreNodes.pin(cam, root), "only the root was put again");
+            assertFalse(HolderNodes.pin(cam, root), "only the root was put again");
             assertEquals(root, write(cam));
-            assertTrue(StoreNodes.pin(cam, root));
-            assertArrayEquals(contents, StoreNodes.read(node, root));
+            assertTrue(HolderNodes.pin(cam, root));
+            assertArrayEquals(contents, HolderNodes.read(node, root));
         }
     }
 
@@ -291,12 +291,12 @@ final class DistributedCAMTest {
     @Test
     @Tag("slow")
     void shouldPublishMoreFramesThanItRemembers() throws Exception {
-        contents = StoreNodes.file(200 * LatticeFrame.LENGTH);
-        try (DistributedCAM cam = NodeParts.cam(new StoreClient(access, false, 100))) {
+        contents = HolderNodes.file(200 * LatticeFrame.LENGTH);
+        try (DistributedCAM cam = NodeParts.cam(new NetworkStoreClient(access, false, 100))) {
             final Digest root = write(cam);
             snapshots(cam).create("site", root, Instant.EPOCH);
             assertTrue(cam.sweep() > 100);
-            assertArrayEquals(contents, StoreNodes.read(node, root));
+            assertArrayEquals(contents, HolderNodes.read(node, root));
         }
     }
 
@@ -304,7 +304,7 @@ final class DistributedCAMTest {
     @Test
     @Tag("slow")
     void shouldAnswerWhileAnotherNodeDoesNot() throws Exception {
-        final Digest root = StoreNodes.put(node, contents);
+        final Digest root = HolderNodes.put(node, contents);
         final Path directory = folder.resolve("silent");
         final KeyDirectory keys = new KeyDirectory(NodeDirectory.keysIn(directory), new char[0]);
         try (VenationNode silent = VenationNode.launch(new NodeContext(new NodeDirectory(directory, keys))
@@ -334,8 +334,8 @@ final class DistributedCAMTest {
     @Test
     @Tag("slow")
     void shouldRequestTheNextFramesOfAFileInAdvance() throws IOException {
-        contents = StoreNodes.file(StoreNodes.LONG_LENGTH);
-        final Digest root = StoreNodes.put(node, contents);
+        contents = HolderNodes.file(HolderNodes.LONG_LENGTH);
+        final Digest root = HolderNodes.put(node, contents);
         final List<List<Digest>> requests = new ArrayList<>();
         try (DistributedCAM cam = NodeParts.cam(new Passing() {
             @Override
@@ -359,8 +359,8 @@ final class DistributedCAMTest {
     @Test
     @Tag("slow")
     void shouldStayAheadOfAReaderAtTheEndOfEachNode() throws IOException {
-        contents = StoreNodes.file(StoreNodes.LONG_LENGTH);
-        final Digest root = StoreNodes.put(node, contents);
+        contents = HolderNodes.file(HolderNodes.LONG_LENGTH);
+        final Digest root = HolderNodes.put(node, contents);
         final List<Digest> requested = new ArrayList<>();
         final List<Integer> counts = new ArrayList<>(); // of the requested frames, after each part
         final int partLength = 10_000;
@@ -389,9 +389,9 @@ final class DistributedCAMTest {
     /** A user removes a file, and a sweep frees its frames, after the check has found them. */
     @Test
     void shouldNotReportFramesThatASweepHasFreed() throws Exception {
-        contents = StoreNodes.file(StoreNodes.LONG_LENGTH);
-        final Digest removed = StoreNodes.put(node, contents);
-        final Digest left = StoreNodes.put(node, new byte[] {1});
+        contents = HolderNodes.file(HolderNodes.LONG_LENGTH);
+        final Digest removed = HolderNodes.put(node, contents);
+        final Digest left = HolderNodes.put(node, new byte[] {1});
         final boolean[] hasSwept = {false};
         try (DistributedCAM cam = NodeParts.cam(new Passing() {
             @Override
@@ -439,7 +439,7 @@ final class DistributedCAMTest {
     /** The first signature is not valid any more when it arrives. */
     @Test
     void shouldSignAgainIfAnotherNameHasChanged() {
-        final Digest root = StoreNodes.put(node, contents);
+        final Digest root = HolderNodes.put(node, contents);
         try (DistributedCAM cam = after(() -> createSnapshot("other", root))) {
             assertTrue(cam.offer(root));
             snapshots(cam).create("site", root, Instant.EPOCH);
@@ -451,7 +451,7 @@ final class DistributedCAMTest {
     @Test
     @Tag("slow")
     void shouldNotReplaceASnapshotWithoutARequest() {
-        final Digest root = StoreNodes.put(node, contents);
+        final Digest root = HolderNodes.put(node, contents);
         try (DistributedCAM cam = after(() -> createSnapshot("site", root))) {
             assertTrue(cam.offer(root));
             final String problem = assertThrows(
@@ -464,7 +464,7 @@ final class DistributedCAMTest {
     /** Another process replaces the snapshot before the signature arrives. */
     @Test
     void shouldNotRemoveALaterSnapshot() {
-        final Digest root = StoreNodes.put(node, contents);
+        final Digest root = HolderNodes.put(node, contents);
         createSnapshot("site", root);
         node.cam().names().orElseThrow().get("site").write(digest);
         try (DistributedCAM cam = after(() -> {
@@ -482,7 +482,7 @@ final class DistributedCAMTest {
     @Test
     @Tag("slow")
     void shouldIgnoreALabelWithoutAName() {
-        final Digest root = StoreNodes.put(node, contents);
+        final Digest root = HolderNodes.put(node, contents);
         try (DistributedCAM cam = node.cam()) {
             final Snapshots snapshots = new Snapshots(cam, Kernels.select(), DigestAlgorithm.BLAKE3);
             assertTrue(cam.offer(root));
@@ -491,7 +491,7 @@ final class DistributedCAMTest {
             assertTrue(cam.offer(root));
             final Digest latest = snapshots(cam).replace("site", root, LATER).digest();
             assertFalse(cam.roots().containsKey(old));
-            assertTrue(StoreNodes.pin(cam, old));
+            assertTrue(HolderNodes.pin(cam, old));
             assertTrue(cam.roots().containsKey(old));
             assertEquals(latest, snapshots.findRoot("site"));
         }
@@ -501,7 +501,7 @@ final class DistributedCAMTest {
     @Test
     @Tag("slow")
     void shouldFreeNothingIfAChunkIsMissing() throws IOException {
-        contents = StoreNodes.file(2 * StoreAccess.PUT_LIMIT * LatticeFrame.LENGTH);
+        contents = HolderNodes.file(2 * StoreAccess.PUT_LIMIT * LatticeFrame.LENGTH);
         final Digest[] skipped = {null};
         try (DistributedCAM cam = NodeParts.cam(new Passing() {
             @Override
@@ -514,7 +514,7 @@ final class DistributedCAMTest {
                 return super.put(sweep, isMarks, frames);
             }
         })) {
-            assertTrue(StoreNodes.pin(cam, write(cam)));
+            assertTrue(HolderNodes.pin(cam, write(cam)));
 
             final String problem = assertThrows(IOException.class, cam::sweep).getMessage();
             assertTrue(

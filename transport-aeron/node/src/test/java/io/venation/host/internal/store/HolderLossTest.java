@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Test;
 
 /** Lets real nodes lose frames, their shard map, or other holders. */
 @Tag("slow")
-final class HolderLossTest extends StoreNodes {
+final class HolderLossTest extends HolderNodes {
     @Test
     void shouldRestoreDamagedFramesFromAnotherNode() throws Exception {
         contents = file(LONG_LENGTH);

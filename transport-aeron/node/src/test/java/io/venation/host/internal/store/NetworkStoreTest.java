@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lets real nodes store frames. */
-final class NetworkStoreTest extends StoreNodes {
+final class NetworkStoreTest extends HolderNodes {
     @Test
     @Tag("slow")
     void shouldReadAFileThatAnotherNodeHasStored() throws Exception {

@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads and writes the store of a network, for a user or for a sweep. {@code DistributedCAM} describes the methods and their threads. */
-public final class StoreClient implements RootedStore {
+public final class NetworkStoreClient implements RootedStore {
     private static final int DIGEST_LENGTH = ReceiptLayout.DIGEST_LENGTH;
 
     private final StoreAccess access;
@@ -48,7 +48,7 @@ public final class StoreClient implements RootedStore {
      *
      * @param access to the network. {@link #close} does not close it.
      */
-    public StoreClient(final StoreAccess access) {
+    public NetworkStoreClient(final StoreAccess access) {
         this(access, false, OwnUpload.KNOWN_LIMIT);
     }
 
@@ -58,7 +58,7 @@ public final class StoreClient implements RootedStore {
      * @param ownsAccess whether {@link #close} closes the access.
      * @param knownLimit frames that an upload remembers.
      */
-    StoreClient(final StoreAccess access, final boolean ownsAccess, final int knownLimit) {
+    NetworkStoreClient(final StoreAccess access, final boolean ownsAccess, final int knownLimit) {
         this.access = access;
         upload = new OwnUpload(access, knownLimit);
         ownNames = new OwnNames(access);
@@ -67,14 +67,14 @@ public final class StoreClient implements RootedStore {
     }
 
     /** Connects to the store of a network, for a process without a node. */
-    public static StoreClient connect(final String address, final String node, final KeyDirectory keys)
+    public static NetworkStoreClient connect(final String address, final String node, final KeyDirectory keys)
             throws IOException {
-        return new StoreClient(new RemoteStore(address, node, keys), true, OwnUpload.KNOWN_LIMIT);
+        return new NetworkStoreClient(new RemoteStore(address, node, keys), true, OwnUpload.KNOWN_LIMIT);
     }
 
     /** Creates a store for the marks of a sweep. The sweep after the next one frees them. */
-    static StoreClient ofSweep(final StoreAccess access, final long sweep) {
-        final StoreClient store = new StoreClient(access);
+    static NetworkStoreClient ofSweep(final StoreAccess access, final long sweep) {
+        final NetworkStoreClient store = new NetworkStoreClient(access);
         store.upload.begin(sweep);
         return store;
     }
@@ -265,7 +265,7 @@ public final class StoreClient implements RootedStore {
 
     /** Lets all nodes read and verify their copies of the frames that are reachable from the roots. */
     public NetworkCheck.Result verify(final NetworkCheck.Listener listener) throws IOException {
-        return new StoreCheck(access, listener).run(this);
+        return new HolderCheck(access, listener).run(this);
     }
 
     @Override
@@ -344,7 +344,7 @@ public final class StoreClient implements RootedStore {
     }
 
     /** Ends the uploads that another object could not end, because its connection was lost. */
-    public boolean endUploads(final StoreClient lost) throws IOException {
+    public boolean endUploads(final NetworkStoreClient lost) throws IOException {
         return lost.upload.endAll(access);
     }
 

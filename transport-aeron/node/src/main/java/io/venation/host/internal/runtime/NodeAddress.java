@@ -3,8 +3,8 @@ package io.venation.host.internal.runtime;
 import java.net.InetSocketAddress;
 
 /** Parses the addresses of nodes. */
-public final class HostPort {
-    private HostPort() {}
+public final class NodeAddress {
+    private NodeAddress() {}
 
     /** Parses {@code HOST:PORT}, and does not look up the host. An IPv6 address is in brackets. */
     public static InetSocketAddress parse(final String hostPort) {

@@ -37,7 +37,7 @@ import java.util.concurrent.TimeoutException;
  * Verifies the frames of a network that are reachable from its roots. Each node reads the copies on its own disk, so only their digests
  * travel. A node that finds a damaged copy replaces it. One thread.
  */
-final class StoreCheck {
+final class HolderCheck {
     /** Frames that the nodes verify at a time. */
     private static final int BATCH_LENGTH = 1_024;
 
@@ -66,13 +66,13 @@ final class StoreCheck {
     /** Whether another pass must verify some frames again. */
     private boolean isOutdated;
 
-    StoreCheck(final StoreAccess access, final Listener listener) {
+    HolderCheck(final StoreAccess access, final Listener listener) {
         this.access = access;
         this.listener = listener;
     }
 
-    /** Verifies the frames: see {@link StoreClient#verify}. */
-    Result run(final StoreClient store) throws IOException {
+    /** Verifies the frames: see {@link NetworkStoreClient#verify}. */
+    Result run(final NetworkStoreClient store) throws IOException {
         do {
             readLedger();
             first = state;
@@ -89,7 +89,7 @@ final class StoreCheck {
                 Set.copyOf(silent.stream().map(NodeId::of).toList()));
     }
 
-    private void walk(final StoreClient store) {
+    private void walk(final NetworkStoreClient store) {
         final RootWalk walk = new RootWalk(store, Kernels.select(), DigestAlgorithm.BLAKE3);
         for (final Digest root : roots) {
             add(root, root); // a frame without references is no node

@@ -37,7 +37,7 @@ import org.agrona.sbe.MessageDecoderFlyweight;
 import org.agrona.sbe.MessageEncoderFlyweight;
 
 /** Sends requests to a node, and waits for their answers. One thread at a time, except for {@link #close}. */
-public final class NodeConnection implements AutoCloseable {
+public final class RequestConnection implements AutoCloseable {
     public static final String LOST = "the connection to the node was lost. Check that it runs, and try again";
 
     /** Time for an answer, in addition to the deadline of a request. */
@@ -123,7 +123,7 @@ public final class NodeConnection implements AutoCloseable {
     private final SecureClient client;
     private final MessageOutput output;
 
-    public NodeConnection(final InetAddress source, final String address, final String node, final KeyDirectory keys)
+    public RequestConnection(final InetAddress source, final String address, final String node, final KeyDirectory keys)
             throws IOException {
         client = Peers.connect(source, address, node, keys, answers, SystemNanoClock.INSTANCE);
         try {

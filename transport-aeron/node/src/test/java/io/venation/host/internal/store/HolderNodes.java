@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the nodes of a test, which store frames. The test fails if they report an error that it does not remove. */
 @Timeout(120)
-public abstract class StoreNodes {
+public abstract class HolderNodes {
     static final int PORT_COUNT = 5;
 
     /** Needs more than one put. Without the optimising compiler, TLS takes most of the time of a test with a longer file. */
