@@ -1,5 +1,7 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.text.CommandMetrics;
+import io.venation.cli.internal.text.NodeStatusText;
 import io.venation.host.Invitation;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeDirectory;

@@ -1,5 +1,6 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.process.ParentProcess;
 import io.venation.tuning.Profile;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -8,17 +9,7 @@ import java.util.List;
 
 /** Makes the command that starts another JVM like this one. */
 public final class ChildJvm {
-    /** System property: id of the process without which a child has no purpose. */
-    static final String PARENT_PROPERTY = "venation.parent";
-
     private ChildJvm() {}
-
-    /** Returns whether this is a child, and its parent is gone. A killed parent cannot end its children. */
-    static boolean isOrphan() {
-        final Long parent = Long.getLong(PARENT_PROPERTY);
-        return parent != null
-                && ProcessHandle.of(parent).filter(ProcessHandle::isAlive).isEmpty();
-    }
 
     /**
      * Returns the command that runs a main class with the options and the class path of this JVM.
@@ -31,7 +22,8 @@ public final class ChildJvm {
         final List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.add("-D" + PARENT_PROPERTY + "=" + ProcessHandle.current().pid());
+        command.add(
+                "-D" + ParentProcess.PROPERTY + "=" + ProcessHandle.current().pid());
         if (System.getProperty(Profile.PROPERTY) != null) {
             command.add("-D" + Profile.PROPERTY + "=" + System.getProperty(Profile.PROPERTY));
         }

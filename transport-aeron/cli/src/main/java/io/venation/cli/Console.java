@@ -1,16 +1,13 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.process.Terminal;
 import io.venation.frame.PrintableText;
-import io.venation.receipt.Digest;
-import io.venation.snapshot.Snapshots;
 import io.venation.store.internal.SystemError;
 import java.io.FileDescriptor;
-import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.ReadableByteChannel;
-import java.util.Locale;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -23,28 +20,17 @@ public final class Console {
     private final ReadableByteChannel in;
     private final OutputStream out;
     private final OutputStream err;
-    private final boolean isProcess;
 
-    /** Creates a console that is not a terminal. */
     Console(final ReadableByteChannel in, final OutputStream out, final OutputStream err) {
-        this(in, out, err, false);
-    }
-
-    private Console(
-            final ReadableByteChannel in, final OutputStream out, final OutputStream err, final boolean isProcess) {
         this.in = in;
         this.out = out;
         this.err = err;
-        this.isProcess = isProcess;
     }
 
     @SuppressWarnings("resource") // the process's own descriptors stay open
     static Console ofProcess() {
         return new Console(
-                new FileInputStream(FileDescriptor.in).getChannel(),
-                new FileOutputStream(FileDescriptor.out),
-                new FileOutputStream(FileDescriptor.err),
-                true);
+                Terminal.INPUT, new FileOutputStream(FileDescriptor.out), new FileOutputStream(FileDescriptor.err));
     }
 
     /**
@@ -66,28 +52,6 @@ public final class Console {
         return in;
     }
 
-    /** Returns whether a person uses the command: standard input and output are a terminal. */
-    boolean isTerminal() {
-        final java.io.Console terminal = isProcess ? System.console() : null;
-        return terminal != null && terminal.isTerminal();
-    }
-
-    /** Asks for a password. Returns null if no person uses the command. */
-    char[] password(final String question) {
-        return isTerminal() ? System.console().readPassword("%s", question) : null;
-    }
-
-    /** Asks a question. Returns false if the answer is not yes, or if no person uses the command. */
-    boolean confirms(final String question) {
-        final String answer = isTerminal() ? System.console().readLine("%s", question) : null;
-        return answer != null && answer.strip().toLowerCase(Locale.ROOT).matches("y|yes");
-    }
-
-    /** Formats the digest of a root: complete for scripts, its first digits on a terminal. */
-    String digest(final Digest root) {
-        return isTerminal() ? Snapshots.shortened(root) : root.toString();
-    }
-
     /**
      * Prints a line on standard output. {@link PrintableText} escapes control characters, because file names may
      * contain them.
@@ -95,12 +59,7 @@ public final class Console {
      * @param text the line without a line end, or JSON.
      */
     public void line(final String text) {
-        exactLine(PrintableText.of(text));
-    }
-
-    /** Prints text without escapes: several lines, or a line in the format of another program. */
-    void exactLine(final String text) {
-        write(RawText.encode(text + '\n'));
+        write(RawText.encode(PrintableText.of(text) + '\n'));
     }
 
     /**

@@ -1,5 +1,9 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.command.machine.PrivacyCheck;
+import io.venation.cli.internal.option.DefaultStore;
+import io.venation.cli.internal.process.Signals;
+import io.venation.cli.internal.text.OsError;
 import io.venation.hashing.Kernels;
 import io.venation.host.NodeDirectory;
 import io.venation.nativehash.ProcessDirectory;
@@ -70,7 +74,7 @@ public final class DoctorCommand implements VenationCommand {
         Kernels.report().forEach(line -> findings.add(kernel(line)));
         findings.add(leftovers(List.of(Path.of("/dev/shm"), Path.of(System.getProperty("java.io.tmpdir")))));
         findings.addAll(PrivacyCheck.run(dataDirectories()));
-        Interruption.defer(); // until the check has deleted its file
+        Signals.defer(); // until the check has deleted its file
         findings.add(disk());
         final Console console = Console.of(spec);
         if (json) {

@@ -1,5 +1,13 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.command.hash.B3sumFormat;
+import io.venation.cli.internal.command.hash.HashInput;
+import io.venation.cli.internal.command.hash.InputDigest;
+import io.venation.cli.internal.command.hash.InputHasher;
+import io.venation.cli.internal.command.hash.Sha3sumFormat;
+import io.venation.cli.internal.command.hash.SumFormat;
+import io.venation.cli.internal.option.KernelName;
+import io.venation.cli.internal.option.SuiteName;
 import io.venation.hashing.Blake3;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;

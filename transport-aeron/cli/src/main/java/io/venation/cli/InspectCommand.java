@@ -1,5 +1,11 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.command.inspect.InspectedRecord;
+import io.venation.cli.internal.command.inspect.ProofPrinter;
+import io.venation.cli.internal.command.inspect.RecordInspector;
+import io.venation.cli.internal.option.KernelName;
+import io.venation.cli.internal.process.Terminal;
+import io.venation.cli.internal.text.LinkStatusText;
 import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.JournalGap;
@@ -182,7 +188,7 @@ public final class InspectCommand implements VenationCommand {
                 console.line(
                         json
                                 ? Json.of(Map.of("missing_first", gap.first(), "missing_last", gap.end() - 1))
-                                : LinkStatusCommand.gapText(gap));
+                                : LinkStatusText.gapText(gap));
             }
         }
     }
@@ -218,7 +224,7 @@ public final class InspectCommand implements VenationCommand {
     }
 
     private void print(final InspectedRecord inspected) {
-        console.exactLine(json ? Json.of(inspected.json()) : inspected.text());
+        Terminal.exactLine(console, json ? Json.of(inspected.json()) : inspected.text());
         count(inspected.isGood(), "record " + inspected.number() + ": " + inspected.verdict());
     }
 

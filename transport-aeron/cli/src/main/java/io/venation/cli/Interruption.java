@@ -1,97 +1,22 @@
 package io.venation.cli;
 
-import java.io.Closeable;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import org.agrona.CloseHelper;
+import io.venation.cli.internal.process.Signals;
 
 /**
  * Lets a command clean up when a signal ends the process. The command calls {@link #defer} before it opens a store,
  * starts a media driver or makes temporary files. From then on a signal only wakes the main thread, and the JVM waits
- * until the command has ended. Meanwhile the command calls {@link #pause} or {@link #require} at least once a second.
- *
- * <p>The main thread is not interrupted: {@code close()} methods must still wait for the threads that use what they
- * close.
+ * until the command has ended. Meanwhile the command calls {@link #require} at least once a second.
  */
 public final class Interruption {
-    private static final long GRACE_MS = TimeUnit.SECONDS.toMillis(30);
-
-    private static volatile boolean isRequested;
-    private static Interruption current;
-
-    private final CountDownLatch ended = new CountDownLatch(1);
-    private final Thread hook;
-    private volatile Closeable input;
-
-    private Interruption(final Thread main) {
-        hook = new Thread(() -> {
-            isRequested = true;
-            LockSupport.unpark(main);
-            CloseHelper.quietClose(input);
-            try {
-                ended.await(GRACE_MS, TimeUnit.MILLISECONDS);
-            } catch (final InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
-    }
+    private Interruption() {}
 
     /**
      * Makes the JVM wait for the end of the command. Called on the main thread.
      *
      * @throws CommandFailure if the process is already ending.
      */
-    public static synchronized void defer() {
-        if (current == null) {
-            final Interruption deferred = new Interruption(Thread.currentThread());
-            try {
-                Runtime.getRuntime().addShutdownHook(deferred.hook);
-            } catch (final IllegalStateException e) {
-                throw interrupted();
-            }
-            current = deferred;
-        }
-    }
-
-    /**
-     * Closes an input when a signal arrives, so that a thread that waits for the input continues. Called after
-     * {@link #defer}.
-     */
-    static synchronized void closeOnRequest(final Closeable input) {
-        current.input = input;
-        require();
-    }
-
-    /** Lets the JVM end. Called when the command has cleaned up and printed its last line. */
-    static synchronized void end() {
-        if (current != null) {
-            current.ended.countDown();
-            try {
-                Runtime.getRuntime().removeShutdownHook(current.hook);
-            } catch (final IllegalStateException e) {
-                // the hook is running
-            }
-            current = null;
-        }
-    }
-
-    /**
-     * Waits on the main thread.
-     *
-     * @param durationNs maximum time in nanoseconds.
-     * @return false if the process is ending.
-     */
-    static boolean pause(final long durationNs) {
-        if (!isRequested) {
-            LockSupport.parkNanos(durationNs);
-        }
-        return !isRequested;
-    }
-
-    /** Whether the process is ending. */
-    static boolean isRequested() {
-        return isRequested;
+    public static void defer() {
+        Signals.defer();
     }
 
     /**
@@ -100,12 +25,6 @@ public final class Interruption {
      * @throws CommandFailure if it is.
      */
     public static void require() {
-        if (isRequested) {
-            throw interrupted();
-        }
-    }
-
-    private static CommandFailure interrupted() {
-        return new CommandFailure("interrupted");
+        Signals.require();
     }
 }

@@ -3,16 +3,10 @@ package io.venation.cli;
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Map;
 
 /** Formats values for {@code --json}, one value per line. */
 public final class Json {
     private Json() {}
-
-    /** Parses a JSON object. */
-    static Map<String, Object> parse(final String text) throws IOException {
-        return JSON.std.mapFrom(text);
-    }
 
     /**
      * Formats a value as JSON.

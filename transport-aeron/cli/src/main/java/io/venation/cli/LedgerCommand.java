@@ -1,5 +1,16 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.command.ledger.LedgerCompareCommand;
+import io.venation.cli.internal.command.ledger.LedgerConflictsCommand;
+import io.venation.cli.internal.command.ledger.LedgerCreateCommand;
+import io.venation.cli.internal.command.ledger.LedgerDeleteCommand;
+import io.venation.cli.internal.command.ledger.LedgerGetCommand;
+import io.venation.cli.internal.command.ledger.LedgerListCommand;
+import io.venation.cli.internal.command.ledger.LedgerMembersCommand;
+import io.venation.cli.internal.command.ledger.LedgerPutCommand;
+import io.venation.cli.internal.command.ledger.LedgerRecoverCommand;
+import io.venation.cli.internal.command.ledger.LedgerScanCommand;
+import io.venation.cli.internal.command.ledger.LedgerWatchCommand;
 import picocli.CommandLine.Command;
 
 /** Implements {@code venation ledger}, which contains the commands for the map that the nodes of a network keep. */

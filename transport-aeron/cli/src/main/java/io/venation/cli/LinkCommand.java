@@ -1,5 +1,11 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.command.link.LinkProveCommand;
+import io.venation.cli.internal.command.link.LinkReadCommand;
+import io.venation.cli.internal.command.link.LinkSinkCommand;
+import io.venation.cli.internal.command.link.LinkSourceCommand;
+import io.venation.cli.internal.command.link.LinkStatusCommand;
+import io.venation.cli.internal.command.link.LinkWriteCommand;
 import picocli.CommandLine.Command;
 
 /** Implements {@code venation link}, which contains the commands for streams between sites. */

@@ -1,5 +1,11 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.command.node.NodeDrainCommand;
+import io.venation.cli.internal.command.node.NodeInviteCommand;
+import io.venation.cli.internal.command.node.NodeRemoveCommand;
+import io.venation.cli.internal.command.node.NodeStartCommand;
+import io.venation.cli.internal.command.node.NodeStatusCommand;
+import io.venation.cli.internal.command.node.NodeTellCommand;
 import picocli.CommandLine.Command;
 
 /** Implements {@code venation node}, which contains the commands for a node of a network. */

@@ -5,6 +5,20 @@ import io.venation.aeron.CounterMetrics;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
 import io.venation.aeron.VerifyPool;
+import io.venation.cli.internal.command.transfer.RuleName;
+import io.venation.cli.internal.command.transfer.TransferReport;
+import io.venation.cli.internal.http.PageOption;
+import io.venation.cli.internal.http.PageServer;
+import io.venation.cli.internal.option.ConfigFile;
+import io.venation.cli.internal.option.DefaultStore;
+import io.venation.cli.internal.option.HostPort;
+import io.venation.cli.internal.option.KernelName;
+import io.venation.cli.internal.option.NetworkOption;
+import io.venation.cli.internal.option.StoreOpener;
+import io.venation.cli.internal.option.SuiteName;
+import io.venation.cli.internal.process.ServeRunner;
+import io.venation.cli.internal.process.Signals;
+import io.venation.cli.internal.text.CommandMetrics;
 import io.venation.file.FileTreeException;
 import io.venation.file.SourcePaths;
 import io.venation.hashing.DigestAlgorithm;
@@ -121,7 +135,7 @@ public final class ReceiveCommand implements VenationCommand {
             throw new ParameterException(spec.commandLine(), "Give either --into DIR or --store DIR");
         }
         final KeyDirectory keys = network.keys(listen, "send");
-        Interruption.defer();
+        Signals.defer();
         return store.isEmpty()
                 ? receive(console, keys, place.into, new ReceiveOptions.Inbox(SourcePaths.target(place.into)))
                 : store(console, keys, store.get());
@@ -152,7 +166,7 @@ public final class ReceiveCommand implements VenationCommand {
         final SessionEndpoint endpoint = listen.toListen();
         try (EmbeddedDriver driver = listen.launchDriver(LineOptions.ofProperties());
                 NodeConnections nodes = NetworkOption.connections(driver, keys);
-                StatusPage page = pageOption.open(directory, new CounterMetrics(driver.aeron()), sessions)) {
+                PageServer page = pageOption.open(directory, new CounterMetrics(driver.aeron()), sessions)) {
             return ServeRunner.run(
                     new ReceiveAgent(
                             SessionContext.of(driver.aeron(), KernelName.select(kernel), nodes)

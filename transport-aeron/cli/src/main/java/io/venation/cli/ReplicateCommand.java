@@ -3,6 +3,15 @@ package io.venation.cli;
 import io.aeron.exceptions.AeronException;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.VerifyPool;
+import io.venation.cli.internal.command.transfer.SendRunner;
+import io.venation.cli.internal.command.transfer.TransferOptions;
+import io.venation.cli.internal.command.transfer.TransferReport;
+import io.venation.cli.internal.option.DefaultStore;
+import io.venation.cli.internal.option.MtuOption;
+import io.venation.cli.internal.option.PathArgument;
+import io.venation.cli.internal.option.StoreOpener;
+import io.venation.cli.internal.process.Progress;
+import io.venation.cli.internal.process.Signals;
 import io.venation.file.FileTreeException;
 import io.venation.file.FileTreeScan;
 import io.venation.file.SourcePaths;
@@ -107,7 +116,7 @@ public final class ReplicateCommand implements VenationCommand {
         if ((target == null) == (store == null)) {
             throw new ParameterException(spec.commandLine(), "Give either TARGET or --store DIR");
         }
-        Interruption.defer();
+        Signals.defer();
         try {
             final Path from = SourcePaths.existing(source);
             requireOutside(from);

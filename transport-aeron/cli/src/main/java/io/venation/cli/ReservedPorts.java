@@ -1,5 +1,6 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.trial.TriedNode;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,8 +17,6 @@ import org.agrona.CloseHelper;
  * numbers.
  */
 public final class ReservedPorts implements AutoCloseable {
-    /** UDP ports of a node with a ledger. */
-    static final int UDP_COUNT = 5;
     /** The system does not give these ports to sockets without a port. */
     private static final int FIRST = 20_000;
 
@@ -36,7 +35,7 @@ public final class ReservedPorts implements AutoCloseable {
      * @throws IOException if other processes use them.
      */
     public ReservedPorts(final int wanted) throws IOException {
-        this(wanted, UDP_COUNT);
+        this(wanted, TriedNode.UDP_COUNT);
     }
 
     /**

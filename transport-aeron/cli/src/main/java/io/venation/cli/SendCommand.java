@@ -2,6 +2,20 @@ package io.venation.cli;
 
 import io.aeron.exceptions.AeronException;
 import io.venation.aeron.EmbeddedDriver;
+import io.venation.cli.internal.command.transfer.SendRunner;
+import io.venation.cli.internal.command.transfer.TransferOptions;
+import io.venation.cli.internal.command.transfer.TransferReport;
+import io.venation.cli.internal.option.ConfigFile;
+import io.venation.cli.internal.option.DurationText;
+import io.venation.cli.internal.option.HostPort;
+import io.venation.cli.internal.option.LineOption;
+import io.venation.cli.internal.option.MtuOption;
+import io.venation.cli.internal.option.NetworkOption;
+import io.venation.cli.internal.option.ReceivePortOption;
+import io.venation.cli.internal.option.StoreOpener;
+import io.venation.cli.internal.option.StoredPath;
+import io.venation.cli.internal.process.Progress;
+import io.venation.cli.internal.process.Signals;
 import io.venation.file.FileTreeException;
 import io.venation.file.FileTreeScan;
 import io.venation.file.SourcePaths;
@@ -125,7 +139,7 @@ public final class SendCommand implements VenationCommand {
         if (store != null && (name != null || overwrites)) {
             throw new ParameterException(spec.commandLine(), "--store cannot be combined with --as or --overwrite");
         }
-        Interruption.defer();
+        Signals.defer();
         try {
             return store == null ? sendFiles(console) : sendObject(console);
         } catch (final SessionException

@@ -2,6 +2,8 @@ package io.venation.cli;
 
 import io.venation.cam.LoadsScenario;
 import io.venation.cam.NetworkScenario;
+import io.venation.cli.internal.process.Progress;
+import io.venation.cli.internal.process.Signals;
 import io.venation.consensus.StrangersScenario;
 import io.venation.guest.GuestsScenario;
 import io.venation.ledger.BankScenario;
@@ -116,7 +118,7 @@ public final class SimCommand implements VenationCommand {
         final SplittableRandom random = new SplittableRandom();
         final LongStream seeds = seed == null ? random.longs(seedCount) : LongStream.of(seed);
         final LongSummaryStatistics messages = new LongSummaryStatistics();
-        Interruption.defer();
+        Signals.defer();
         final Optional<Simulation.Result> failed;
         try (Progress progress = Progress.ofSteps(console, "simulated", seedCount, json || seed != null)) {
             failed = seeds.boxed()

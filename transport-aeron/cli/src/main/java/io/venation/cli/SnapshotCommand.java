@@ -1,5 +1,12 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.command.store.SnapshotCreateCommand;
+import io.venation.cli.internal.command.store.SnapshotDiffCommand;
+import io.venation.cli.internal.command.store.SnapshotListCommand;
+import io.venation.cli.internal.command.store.SnapshotRestoreCommand;
+import io.venation.cli.internal.command.store.SnapshotRmCommand;
+import io.venation.cli.internal.command.store.SnapshotSyncCommand;
+import io.venation.cli.internal.option.DefaultStore;
 import picocli.CommandLine.Command;
 
 /** Implements {@code venation snapshot}, which contains the commands for snapshots. */

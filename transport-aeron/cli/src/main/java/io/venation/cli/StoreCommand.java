@@ -1,5 +1,15 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.command.store.StoreCatCommand;
+import io.venation.cli.internal.command.store.StoreGetCommand;
+import io.venation.cli.internal.command.store.StoreLsCommand;
+import io.venation.cli.internal.command.store.StorePutCommand;
+import io.venation.cli.internal.command.store.StoreRmCommand;
+import io.venation.cli.internal.command.store.StoreServeCommand;
+import io.venation.cli.internal.command.store.StoreStatCommand;
+import io.venation.cli.internal.command.store.StoreSweepCommand;
+import io.venation.cli.internal.command.store.StoreVerifyCommand;
+import io.venation.cli.internal.option.DefaultStore;
 import picocli.CommandLine.Command;
 
 /** Implements {@code venation store}, which contains the commands for stores. */

@@ -2,6 +2,12 @@ package io.venation.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.jr.ob.JSON;
+import io.venation.cli.internal.http.PageServer;
+import io.venation.cli.internal.option.HostPort;
+import io.venation.cli.internal.process.Signals;
+import io.venation.cli.internal.process.Terminal;
+import io.venation.cli.internal.text.TopScreen;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -40,7 +46,7 @@ public final class TopCommand implements VenationCommand {
     @Option(
             names = "--at",
             paramLabel = "HOST:PORT",
-            defaultValue = "127.0.0.1:" + StatusPage.DEFAULT_PORT,
+            defaultValue = "127.0.0.1:" + PageServer.DEFAULT_PORT,
             description = "Address of the page, with or without http:// (default ${DEFAULT-VALUE}).")
     private String at;
 
@@ -67,20 +73,20 @@ public final class TopCommand implements VenationCommand {
                             : "--count=" + count + ": must be at least 1");
         }
         final Console console = Console.of(spec);
-        Interruption.defer();
+        Signals.defer();
         final String first = fetch(address);
         TopScreen.Status previous = parse(address, first);
         if (json) {
             console.line(first);
         }
-        for (long shown = json ? 1 : 0; shown < count && Interruption.pause(INTERVAL_NS); shown++) {
+        for (long shown = json ? 1 : 0; shown < count && Signals.pause(INTERVAL_NS); shown++) {
             final String text = fetch(address);
             final TopScreen.Status status = parse(address, text);
             if (json) {
                 console.line(text);
                 continue;
             }
-            console.write((console.isTerminal() ? CLEAR : shown == 0 ? "" : "\n").getBytes(UTF_8));
+            console.write((Terminal.isTerminal(console) ? CLEAR : shown == 0 ? "" : "\n").getBytes(UTF_8));
             TopScreen.lines(previous, status).forEach(console::line);
             previous = status;
         }
@@ -89,7 +95,7 @@ public final class TopCommand implements VenationCommand {
 
     private static TopScreen.Status parse(final HostPort address, final String text) {
         try {
-            return TopScreen.Status.of(Json.parse(text));
+            return TopScreen.Status.of(JSON.std.mapFrom(text));
         } catch (final IOException | RuntimeException e) {
             throw noPage(address, "the answer is not a status", e);
         }

@@ -1,5 +1,16 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.process.Signals;
+import io.venation.cli.internal.process.Terminal;
+import io.venation.cli.internal.trial.BankTrial;
+import io.venation.cli.internal.trial.CutTrial;
+import io.venation.cli.internal.trial.DiskFaults;
+import io.venation.cli.internal.trial.LedgerTrial;
+import io.venation.cli.internal.trial.NetworkTrial;
+import io.venation.cli.internal.trial.NodesTrial;
+import io.venation.cli.internal.trial.StrangersTrial;
+import io.venation.cli.internal.trial.Trial;
+import io.venation.cli.internal.trial.TriedNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -108,9 +119,15 @@ public final class TryCommand implements VenationCommand {
                 "money moves between two ledgers in transactions",
                 StrangersTrial.FEWEST,
                 StrangersTrial.FEWEST,
-                MOST_WITH_LEDGER * ReservedPorts.UDP_COUNT / BankTrial.UDP_COUNT,
+                MOST_WITH_LEDGER * TriedNode.UDP_COUNT / BankTrial.UDP_COUNT,
                 BankTrial::new),
-        NETWORK("nodes store files together", NetworkTrial.COPY_COUNT, 5, MOST_WITH_LEDGER, NetworkTrial::new);
+        NETWORK(
+                "nodes store files together",
+                NetworkTrial.COPY_COUNT,
+                5,
+                MOST_WITH_LEDGER,
+                (console, count, port, isQuiet) ->
+                        new NetworkTrial(console, count, port, isQuiet, words -> VenationMain.runPart(words, console)));
 
         private final String description;
         private final int fewest;
@@ -217,7 +234,7 @@ public final class TryCommand implements VenationCommand {
                     spec.commandLine(),
                     seconds == null ? "--seed: add --seconds N" : "--seconds=" + seconds + ": must be at least 1");
         }
-        Interruption.defer();
+        Signals.defer();
         final long chosenSeed = seed == null ? new SplittableRandom().nextLong(1_000_000_000) : seed;
         try (Trial trial = scenario.start.create(console, count, port, json)) {
             trial.start();
@@ -275,13 +292,13 @@ public final class TryCommand implements VenationCommand {
     private static void interact(final Console console, final Trial trial) throws IOException {
         final BufferedReader input = new BufferedReader( // a reader of a file's channel waits for the end of the input
                 new InputStreamReader(Channels.newInputStream(console.in()), StandardCharsets.UTF_8));
-        Interruption.closeOnRequest(console.in());
+        Signals.closeOnRequest(console.in());
         while (true) {
-            if (console.isTerminal()) {
+            if (Terminal.isTerminal(console)) {
                 console.write(new byte[] {'>', ' '});
             }
             final String line = input.readLine();
-            Interruption.require();
+            Signals.require();
             if (line == null || line.strip().equals("quit")) {
                 return;
             }

@@ -1,5 +1,7 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.command.machine.TuneLinkCommand;
+import io.venation.cli.internal.command.machine.TuneStreamCommand;
 import picocli.CommandLine.Command;
 
 /** Implements {@code venation tune}, which contains the commands that find settings. */

@@ -1,5 +1,10 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.option.ConfigFile;
+import io.venation.cli.internal.option.PathArgument;
+import io.venation.cli.internal.process.ArgumentText;
+import io.venation.cli.internal.process.Signals;
+import io.venation.cli.internal.text.OsError;
 import io.venation.hashing.Kernels;
 import io.venation.nativehash.ProcessDirectory;
 import io.venation.tuning.Profile;
@@ -112,7 +117,7 @@ public final class VenationMain implements Runnable {
         try {
             return runPart(args, console);
         } finally {
-            Interruption.end();
+            Signals.end();
         }
     }
 
@@ -255,7 +260,7 @@ public final class VenationMain implements Runnable {
             case FileSystemException failure -> OsError.of(failure.getFile(), failure);
             case IOException failure when failure.getMessage() != null -> failure.getMessage();
             case OutOfMemoryError error -> "out of memory: " + error.getMessage();
-            case Throwable _ when Interruption.isRequested() -> "interrupted"; // parts of the JVM are gone
+            case Throwable _ when Signals.isRequested() -> "interrupted"; // parts of the JVM are gone
             case InternalError _ ->
                 "a file was truncated while this command read it, or its disk failed."
                         + " If it belongs to a store, check that: venation store verify --store DIR";

@@ -9,5 +9,17 @@
  *
  * <p>File names keep their bytes ({@link io.venation.cli.RawText}), so an argument opens the right file in every
  * locale. {@code ServiceLoader} finds the commands, so other modules can add their own.
+ *
+ * <p>This package contains the top-level commands, and the types that a command of another module needs. The packages below
+ * {@code internal} can change in any release. They use these types, but no top-level command. Each uses only those before it:
+ *
+ * <pre>
+ *   process     arguments, terminal, signals
+ *   text        amounts, errors, status reports
+ *   option      options that several commands share
+ *   http        status page, metrics, gateway
+ *   command.*   the subcommands and helpers of one subject each
+ *   trial       fault trials and their audits
+ * </pre>
  */
 package io.venation.cli;

@@ -1,5 +1,6 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.trial.TriedNode;
 import io.venation.nativehash.NativeLibrary;
 import java.io.File;
 import java.io.IOException;

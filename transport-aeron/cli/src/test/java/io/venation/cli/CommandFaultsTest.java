@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Injects a fault while a command works: a signal, a full disk or a read-only disk. Afterwards the next command must
- * work, and neither temporary files nor shared memory may remain. {@link StoppedProcessTest} tests SIGSTOP, and {@link
+ * work, and neither temporary files nor shared memory may remain. {@link StoppedProcessTest} tests SIGSTOP, and {@code
  * StoreDiskTest} tests {@code store put} on such disks.
  */
 final class CommandFaultsTest {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.transfer.TreeComparison;
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,8 +78,9 @@ record CommandFolder(Path path) {
         final List<String> printed = output(line + " --json").lines().toList();
         assertEquals(recorded.size(), printed.size(), line);
         for (int i = 0; i < recorded.size(); i++) {
-            final Map<String, Object> fields = Json.parse(printed.get(i));
-            Json.parse(recorded.get(i))
+            final Map<String, Object> fields = JSON.std.mapFrom(printed.get(i));
+            JSON.std
+                    .mapFrom(recorded.get(i))
                     .forEach((name, value) -> assertEquals(value, fields.get(name), line + ": " + name));
         }
     }

@@ -21,6 +21,9 @@ import java.util.stream.Stream;
 
 /** Runs the command in a JVM of its own, with the flags of the launcher. */
 public final class Forked implements AutoCloseable {
+    public static final List<String> ON_A_TERMINAL =
+            List.of("sh", "-c", "exec script --quiet --return --flush --command \"exec $*\" /dev/null", "sh");
+
     private static final String FAST_COMPILER = "-XX:TieredStopAtLevel=1";
     private final Process process;
     private final Path out;
@@ -32,7 +35,7 @@ public final class Forked implements AutoCloseable {
         this.err = err;
     }
 
-    static CommandRun run(final String... arguments) throws Exception {
+    public static CommandRun run(final String... arguments) throws Exception {
         return run(List.of(), Map.of(), arguments);
     }
 
@@ -40,7 +43,8 @@ public final class Forked implements AutoCloseable {
      * Runs a command to its end. {@code before} contains the words of another command, which runs the command in its
      * arguments.
      */
-    static CommandRun run(final List<String> before, final Map<String, String> environment, final String... arguments)
+    public static CommandRun run(
+            final List<String> before, final Map<String, String> environment, final String... arguments)
             throws Exception {
         try (Forked forked = start(before, environment, arguments)) {
             return forked.outcome();
@@ -48,7 +52,7 @@ public final class Forked implements AutoCloseable {
     }
 
     /** Runs a command that starts other JVMs. They inherit the flags of this class, and so start in half the time. */
-    static CommandRun withInput(final byte[] input, final String... arguments) throws Exception {
+    public static CommandRun withInput(final byte[] input, final String... arguments) throws Exception {
         try (Forked forked = start(List.of(), Map.of(), arguments)) {
             try (OutputStream in = forked.process.getOutputStream()) {
                 in.write(input);
@@ -58,7 +62,8 @@ public final class Forked implements AutoCloseable {
         }
     }
 
-    static Forked start(final List<String> before, final Map<String, String> environment, final String... arguments)
+    public static Forked start(
+            final List<String> before, final Map<String, String> environment, final String... arguments)
             throws IOException {
         final List<String> command = new ArrayList<>(before);
         command.addAll(java(FAST_COMPILER, VenationMain.class.getName()));
@@ -99,20 +104,20 @@ public final class Forked implements AutoCloseable {
         return command;
     }
 
-    Process process() {
+    public Process process() {
         return process;
     }
 
-    String err() throws IOException {
+    public String err() throws IOException {
         return Files.readString(err, StandardCharsets.ISO_8859_1);
     }
 
-    String out() throws IOException {
+    public String out() throws IOException {
         return Files.readString(out, StandardCharsets.ISO_8859_1);
     }
 
     /** Waits until a condition is true. Fails if the process ends first. */
-    void waitFor(final Callable<Boolean> condition) throws Exception {
+    public void waitFor(final Callable<Boolean> condition) throws Exception {
         final long startNs = System.nanoTime();
         while (!condition.call()) {
             final boolean isInTime = System.nanoTime() - startNs < TimeUnit.MINUTES.toNanos(2);
@@ -122,7 +127,7 @@ public final class Forked implements AutoCloseable {
     }
 
     /** Sends a signal, which has no effect if the process has ended. */
-    void signal(final String name) throws Exception {
+    public void signal(final String name) throws Exception {
         new ProcessBuilder("kill", "-" + name, String.valueOf(process.pid()))
                 .redirectErrorStream(true)
                 .start()
@@ -130,13 +135,13 @@ public final class Forked implements AutoCloseable {
     }
 
     /** Interrupts a command that serves, and waits for its end. */
-    void interrupt() throws Exception {
+    public void interrupt() throws Exception {
         signal("INT");
         outcome();
         assertEquals(0, driverDirectories(), "shared memory remains");
     }
 
-    CommandRun outcome() throws Exception {
+    public CommandRun outcome() throws Exception {
         assertTrue(process.waitFor(2, TimeUnit.MINUTES), () -> "still running: " + process.info());
         final String errors = err().lines()
                 .filter(line -> !line.contains("incubator")) // the JVM prints this line
@@ -149,7 +154,7 @@ public final class Forked implements AutoCloseable {
      * Lists the directories of a process in shared memory, and in the temporary directory, which is used if shared
      * memory is small.
      */
-    long driverDirectories() throws IOException {
+    public long driverDirectories() throws IOException {
         long count = 0;
         for (final Path base : List.of(Path.of("/dev/shm"), Path.of(System.getProperty("java.io.tmpdir")))) {
             if (Files.isDirectory(base)) {

@@ -3,7 +3,9 @@ package io.venation.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
+import io.venation.cli.internal.trial.TriedNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -124,7 +126,7 @@ final class MixedVersionsTest {
 
         final String summary = output(client, "send ./source --json --keys ./client --to " + address);
 
-        output(server, "store get " + Json.parse(summary).get("root") + " ./restored --store ./store");
+        output(server, "store get " + JSON.std.mapFrom(summary).get("root") + " ./restored --store ./store");
         folder.assertCopy("restored");
     }
 
@@ -166,7 +168,7 @@ final class MixedVersionsTest {
                     ? ""
                     : " --join "
                             + output(Version.RELEASED, "node invite --dir ./a").strip();
-            addresses.put(name, "127.0.0.1:" + FreePort.find(ReservedPorts.UDP_COUNT));
+            addresses.put(name, "127.0.0.1:" + FreePort.find(TriedNode.UDP_COUNT));
             nodes.put(name, listen(Version.RELEASED, "node start --store --dir ./" + name + join, addresses.get(name)));
             versions.put(name, Version.RELEASED);
         }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.FragmentAssembler;
@@ -161,7 +162,7 @@ class Release010Test {
     /** Returns the head that the journal has recorded, after it was computed again from the last segment. */
     private static String chainHead(final Path journal) throws IOException {
         final Object head =
-                Json.parse(run("link", "status", journal, "--json").out()).get("chain_head");
+                JSON.std.mapFrom(run("link", "status", journal, "--json").out()).get("chain_head");
         final String inspected =
                 run("inspect", journal.resolve("frames-0000000000000004")).out();
         assertTrue(inspected.endsWith(" 0 bad, chain head " + head + "\n"), inspected);

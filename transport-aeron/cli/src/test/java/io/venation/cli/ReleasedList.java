@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.TreeSet;
 
 /** Compares names that programs use with a list that was recorded from the release. */
-final class ReleasedList {
+public final class ReleasedList {
     private ReleasedList() {}
 
     /** Fails if a line of the list was not found. Writes the list for the next release to {@code target/released}. */
-    static void assertKept(final String list, final Collection<String> found) throws IOException {
+    public static void assertKept(final String list, final Collection<String> found) throws IOException {
         final Path current = Files.createDirectories(Path.of("target/released")).resolve(list + ".txt");
         Files.write(current, new TreeSet<>(found));
         try (InputStream released = ReleasedList.class.getResourceAsStream("/released/" + list + ".txt")) {

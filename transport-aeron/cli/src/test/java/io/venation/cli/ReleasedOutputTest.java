@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
+import io.venation.cli.internal.http.Gateway;
 import io.venation.receipt.Digest;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -60,7 +61,7 @@ final class ReleasedOutputTest {
 
     @Test
     void shouldKeepTheFieldsOfLocalTools() throws IOException {
-        final Object id = Json.parse(json("keys", "--keys @other")).get("node");
+        final Object id = JSON.std.mapFrom(json("keys", "--keys @other")).get("node");
         json("keys trust", "other " + id + " --allow store-read --at 127.0.0.1:1 --keys @keys");
         json("keys list", "--keys @keys");
         json("keys remove", "other --keys @keys");
@@ -89,8 +90,9 @@ final class ReleasedOutputTest {
     void shouldKeepTheFieldsOfLinks() throws Exception {
         final String address = FreePort.findAddress();
         final Object sourceId =
-                Json.parse(run("keys --json --keys @source-keys")).get("node");
-        final Object sinkId = Json.parse(run("keys --json --keys @sink-keys")).get("node");
+                JSON.std.mapFrom(run("keys --json --keys @source-keys")).get("node");
+        final Object sinkId =
+                JSON.std.mapFrom(run("keys --json --keys @sink-keys")).get("node");
         run("keys trust sink " + sinkId + " --allow read:orders --keys @source-keys");
         run("keys trust source " + sourceId + " --at " + address + " --keys @sink-keys");
         try (Forked source = start("link source @orders --keys @source-keys --listen " + address);
@@ -128,8 +130,8 @@ final class ReleasedOutputTest {
             json("inspect @message", "");
             node.waitFor(() -> node.out().endsWith("\n"));
             addLines("node start", node.out());
-            final String root =
-                    (String) Json.parse(json("store put", "@docs " + store)).get("root");
+            final String root = (String)
+                    JSON.std.mapFrom(json("store put", "@docs " + store)).get("root");
             json("snapshot create", "site @docs " + store);
             json("snapshot list", store);
             json("store verify", store);
@@ -153,7 +155,7 @@ final class ReleasedOutputTest {
 
     /** A status lacks some fields until the node has a leader, and the reports on its disk and its shard. */
     private static boolean isComplete(final String status) throws IOException {
-        final Map<String, Object> fields = Json.parse(status);
+        final Map<String, Object> fields = JSON.std.mapFrom(status);
         return fields.containsKey("leader")
                 && status.contains("\"disk_bytes\"")
                 && fields.get("store") instanceof final Map<?, ?> store

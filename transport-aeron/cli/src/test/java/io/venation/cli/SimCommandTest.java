@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.overlay.NodesScenario;
 import io.venation.sim.Fault;
 import io.venation.sim.Simulation;
@@ -55,7 +56,9 @@ final class SimCommandTest {
                 SimCommand.describe("nodes", failed, smallest, false));
         assertEquals(
                 List.of("CRASHES"),
-                Json.parse(SimCommand.describe("nodes", failed, smallest, true).getFirst())
+                JSON.std
+                        .mapFrom(SimCommand.describe("nodes", failed, smallest, true)
+                                .getFirst())
                         .get("faults"));
     }
 

@@ -7,10 +7,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /** Counts the frames of a store to which another process writes or has written. */
-final class StoreFrames {
+public final class StoreFrames {
     private StoreFrames() {}
 
-    static long count(final Path directory) throws IOException {
+    public static long count(final Path directory) throws IOException {
         try (StoreReader reader = new StoreReader(directory, Kernels.select(), VerifyPolicy.NEVER)) {
             return reader.frameCount();
         } catch (final IOException | IllegalArgumentException e) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
 import io.venation.security.KeyDirectory;
 import java.io.IOException;
@@ -147,6 +148,6 @@ final class StoredFilesTest {
     }
 
     private static Map<String, Object> lastLine(final String text) throws IOException {
-        return Json.parse(text.lines().toList().getLast());
+        return JSON.std.mapFrom(text.lines().toList().getLast());
     }
 }

@@ -22,16 +22,16 @@ import java.time.Instant;
 import java.util.Map;
 
 /** Writes ordered maps to a store, as an application does. No command creates ordered maps. */
-final class StoredMaps implements AutoCloseable {
+public final class StoredMaps implements AutoCloseable {
     private final Arena arena = Arena.ofConfined();
     private final long key = arena.allocate(32, 64).address();
     private final MappedFrameStore store;
 
-    StoredMaps(final Path directory) throws IOException {
+    public StoredMaps(final Path directory) throws IOException {
         store = MappedFrameStore.open(directory, Kernels.select(), StoreOptions.DEFAULT, StoreListener.NONE);
     }
 
-    Digest put(final ValueForm form, final Map<byte[], byte[]> values) {
+    public Digest put(final ValueForm form, final Map<byte[], byte[]> values) {
         final TreeBatch batch = new TreeBatch();
         values.forEach(batch::put);
         final TreeWriter writer = new TreeWriter(store, TreeSalt.OPEN, form);
@@ -39,7 +39,7 @@ final class StoredMaps implements AutoCloseable {
     }
 
     /** Stores a directory that contains a map and a file. */
-    Digest folder(final Digest map, final long mapLength, final Digest file, final long fileLength) {
+    public Digest folder(final Digest map, final long mapLength, final Digest file, final long fileLength) {
         final DirectoryWriter writer = new DirectoryWriter(store);
         writer.add(new DirectoryEntry.File(ByteName.of("file"), 0644, Instant.EPOCH, fileLength, file));
         writer.add(new DirectoryEntry.Tree(ByteName.of("map"), Instant.EPOCH, mapLength, map));
@@ -49,7 +49,7 @@ final class StoredMaps implements AutoCloseable {
     /**
      * Stores 41 frames that describe 2⁴⁰ directories at the lowest level: each directory contains the next one twice.
      */
-    Digest bomb() {
+    public Digest bomb() {
         final DirectoryWriter writer = new DirectoryWriter(store);
         Digest directory = writer.finish();
         for (int i = 0; i < 40; i++) {
@@ -61,13 +61,13 @@ final class StoredMaps implements AutoCloseable {
         return directory;
     }
 
-    Digest pin(final Digest root) {
+    public Digest pin(final Digest root) {
         root.write(key);
         store.pin(key);
         return root;
     }
 
-    void pinFrame(final byte[] start) {
+    public void pinFrame(final byte[] start) {
         final long frame = arena.allocate(LatticeFrame.LENGTH, 64).address();
         OffHeap.put(frame, start, 0, start.length);
         store.put(frame, LatticeFrame.LENGTH, 1, key);
@@ -75,7 +75,7 @@ final class StoredMaps implements AutoCloseable {
     }
 
     /** Returns the last node that a lookup reads. */
-    Digest leafOf(final Digest root, final byte[] name) {
+    public Digest leafOf(final Digest root, final byte[] name) {
         final Digest[] last = {root};
         final TreeReader reader = new TreeReader(asked -> {
             last[0] = Digest.read(asked);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.FreePort;
+import io.venation.cli.internal.text.NodeStatusText;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeDirectory;
 import io.venation.host.VenationNode;

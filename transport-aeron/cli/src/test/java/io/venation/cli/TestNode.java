@@ -12,22 +12,22 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** A node with a directory of keys, for commands on one machine. */
-record TestNode(Path directory) {
+public record TestNode(Path directory) {
     /** Returns the id, and makes the key on first use. From then on, no output may contain the key. */
-    String id() throws Exception {
+    public String id() throws Exception {
         final String id = (String) JSON.std.mapFrom(keys("--json").out()).get("node");
         Secrets.add(new KeyDirectory(directory, new char[0]));
         return id;
     }
 
     /** Trusts another node. */
-    void trust(final String name, final TestNode other, final String... more) throws Exception {
+    public void trust(final String name, final TestNode other, final String... more) throws Exception {
         keys(Stream.concat(Stream.of("trust", name, other.id()), Stream.of(more))
                 .toArray(String[]::new));
     }
 
     /** Runs a {@code keys} command. */
-    CommandRun keys(final String... words) {
+    public CommandRun keys(final String... words) {
         final CommandRun run =
                 run(Stream.concat(Stream.of("keys"), Stream.of(words)).toArray(String[]::new));
         assertEquals(0, run.exitCode(), run::toString);
@@ -35,17 +35,17 @@ record TestNode(Path directory) {
     }
 
     /** Runs a command in this JVM. */
-    CommandRun run(final String... words) {
+    public CommandRun run(final String... words) {
         return CommandRun.of(with(words));
     }
 
     /** Starts a command as a process. */
-    Forked start(final String... words) throws IOException {
+    public Forked start(final String... words) throws IOException {
         return Forked.start(List.of(), Map.of(), with(words));
     }
 
     /** Returns the words of a command that uses the keys of this node. */
-    String[] with(final String... words) {
+    public String[] with(final String... words) {
         return Stream.concat(Stream.of(words), Stream.of("--keys", directory.toString()))
                 .toArray(String[]::new);
     }

@@ -1,0 +1,287 @@
+package io.venation.cli.internal.command.inspect;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.venation.cli.CommandFailure;
+import io.venation.cli.Console;
+import io.venation.cli.Json;
+import io.venation.cli.RawText;
+import io.venation.cli.internal.option.KernelName;
+import io.venation.cli.internal.text.MapKeyText;
+import io.venation.consensus.Evidence;
+import io.venation.host.DeliveryProof;
+import io.venation.ledger.CommandResult;
+import io.venation.ledger.CommitReceipt;
+import io.venation.ledger.Epoch;
+import io.venation.ledger.LedgerState;
+import io.venation.ledger.MapProof;
+import io.venation.ledger.NamedProof;
+import io.venation.ledger.Recovery;
+import io.venation.ledger.StateProof;
+import io.venation.link.FrameProof;
+import io.venation.node.Certificate;
+import io.venation.receipt.Digest;
+import io.venation.security.NodeId;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Checks proofs of nodes, and prints what they prove.
+ *
+ * @param members that the ledger must have in a proof of a value; empty if any members count.
+ * @param trust   of these members, for a receipt.
+ */
+public record ProofPrinter(Console console, String name, boolean json, Set<Digest> members, Epoch.Trust trust) {
+    /** No other proof is longer. */
+    public static final int LENGTH_LIMIT = MapProof.LENGTH_LIMIT;
+
+    public static boolean isProof(final byte... firstBytes) {
+        return FrameProof.isProof(firstBytes)
+                || DeliveryProof.isProof(firstBytes)
+                || isProofOfValue(firstBytes)
+                || Evidence.isEvidence(firstBytes);
+    }
+
+    public static boolean isProofOfValue(final byte... firstBytes) {
+        return MapProof.isProof(firstBytes) || NamedProof.isProof(firstBytes) || CommitReceipt.isReceipt(firstBytes);
+    }
+
+    public void print(final byte... proof) {
+        String command = "link prove DIR SEQUENCE";
+        if (Evidence.isEvidence(proof)) {
+            print(evidence(proof));
+            return;
+        }
+        if (CommitReceipt.isReceipt(proof)) {
+            print(receipt(proof));
+            return;
+        }
+        try {
+            if (DeliveryProof.isProof(proof)) {
+                command = "node tell TEXT --proof FILE";
+                print(DeliveryProof.check(proof));
+            } else if (MapProof.isProof(proof)) {
+                command = "ledger get KEY --proof FILE";
+                final MapProof proven = MapProof.check(proof);
+                print(null, List.of(proven));
+            } else if (NamedProof.isProof(proof)) {
+                command = "ledger get KEY --ledger NAME --proof FILE";
+                final NamedProof proven = NamedProof.check(proof);
+                print(proven.name(), List.of(proven.definition(), proven.value()));
+            } else {
+                print(FrameProof.check(proof, KernelName.select("auto")));
+            }
+        } catch (final IllegalArgumentException e) {
+            throw new CommandFailure(
+                    name + ": not a valid proof: " + e.getMessage() + ". Make a new proof: venation " + command, e);
+        }
+    }
+
+    private Evidence evidence(final byte... proof) {
+        try {
+            final Evidence evidence = Evidence.parse(proof);
+            if (evidence.isValid(Certificate::isValid)) {
+                return evidence;
+            }
+        } catch (final IllegalArgumentException e) {
+            // reported below
+        }
+        throw new CommandFailure(
+                name + ": proves nothing, because it is damaged or forged. Copy it again from the node that has"
+                        + " made it");
+    }
+
+    private CommitReceipt receipt(final byte... proof) {
+        if (members.isEmpty()) {
+            throw new CommandFailure(
+                    name + ": a receipt does not prove who the members of its ledger are. Add --members with their ids."
+                            + " List them: venation ledger members --json");
+        }
+        try {
+            final CommitReceipt receipt = CommitReceipt.parse(proof);
+            if (receipt.isSignedBy(List.copyOf(members), trust)) {
+                return receipt;
+            }
+        } catch (final IllegalArgumentException e) {
+            // reported below
+        }
+        throw new CommandFailure(name + ": the receipt is damaged, or too few of these members have signed it."
+                + (trust == Epoch.Trust.MEMBERS ? " If they do not trust each other, add --trust nobody" : ""));
+    }
+
+    private void print(final CommitReceipt proven) {
+        final CommandResult applied = proven.applied();
+        final String command = HexFormat.of().formatHex(applied.command());
+        final String result = HexFormat.of().formatHex(applied.result());
+        final List<String> signers = proven.certificate().signatures().stream()
+                .map(vote -> NodeId.of(vote.node()).toString())
+                .toList();
+        if (json) {
+            final Map<String, Object> object = new LinkedHashMap<>();
+            object.put("ok", true);
+            object.put("ledger_id", proven.network().toString());
+            object.put("height", applied.height());
+            object.put("command_hex", command);
+            object.put("result_hex", result);
+            object.put("nodes", signers.stream().map(id -> Map.of("id", id)).toList());
+            console.line(Json.of(object));
+            return;
+        }
+        console.line("ledger %s at height %d: command %s, result %s"
+                .formatted(proven.network(), applied.height(), command, result));
+        signers.forEach(id -> console.line("signed by member " + id));
+    }
+
+    private void print(final Evidence proven) {
+        final String node = NodeId.of(proven.liar()).toString();
+        console.line(
+                json
+                        ? Json.of(Map.of("ok", true, "id", node, "lie", proven.lie()))
+                        : "node " + node + " has lied: " + proven.lie());
+    }
+
+    private void print(final FrameProof proven) {
+        if (json) {
+            final Map<String, Object> object = new LinkedHashMap<>();
+            object.put("ok", true);
+            object.put("stream", proven.streamId().toString());
+            object.put("sequence", proven.sequence());
+            object.put("digest", proven.digest().toString());
+            object.put("bytes", proven.payload().length);
+            object.put("data", Base64.getEncoder().encodeToString(proven.payload()));
+            object.put(
+                    "nodes",
+                    proven.nodes().stream()
+                            .map(node -> Map.of("id", node.id().toString(), "time_ms", node.timeMs()))
+                            .toList());
+            console.line(Json.of(object));
+            return;
+        }
+        console.line("frame %d of stream %s: %d bytes, digest %s"
+                .formatted(proven.sequence(), proven.streamId(), proven.payload().length, proven.digest()));
+        for (final FrameProof.Signer node : proven.nodes()) {
+            console.line("on disk at node " + node.id() + ", signed " + Instant.ofEpochMilli(node.timeMs()));
+        }
+    }
+
+    private void print(final DeliveryProof proven) {
+        final Certificate certificate = proven.certificate();
+        if (json) {
+            final Map<String, Object> object = new LinkedHashMap<>();
+            object.put("ok", true);
+            object.put("network", certificate.statement().network().toString());
+            object.put("id", certificate.statement().slot().toString());
+            object.put("bytes", proven.data().length);
+            object.put("data", Base64.getEncoder().encodeToString(proven.data()));
+            object.put(
+                    "nodes",
+                    certificate.signatures().stream()
+                            .map(vote -> Map.of("id", NodeId.of(vote.node()).toString()))
+                            .toList());
+            console.line(Json.of(object));
+            return;
+        }
+        console.line(
+                "message in network " + certificate.statement().network() + ": " + new String(proven.data(), UTF_8));
+        for (final Certificate.Vote vote : certificate.signatures()) {
+            console.line("received by node " + NodeId.of(vote.node()));
+        }
+    }
+
+    /**
+     * Prints a value of a ledger.
+     *
+     * @param ledger its name, or null for the main ledger.
+     * @param chain  begins with a proof of the main ledger, and ends with that of the value.
+     */
+    private void print(final String ledger, final List<MapProof> chain) {
+        final MapProof proven = chain.getLast();
+        requireMembers(proven.state());
+        final String network =
+                chain.getFirst().state().certificate().statement().network().toString();
+        final Certificate certificate = proven.state().certificate();
+        final LedgerState state = proven.state().state();
+        final String key = MapKeyText.word(proven.key());
+        final String value = proven.value() == null ? null : RawText.decode(proven.value());
+        if (json) {
+            final Map<String, Object> object = new LinkedHashMap<>();
+            object.put("ok", true);
+            object.put("network", network);
+            if (ledger != null) {
+                object.put("ledger", ledger);
+            }
+            object.put("key", RawText.decode(proven.key()));
+            object.put("key_hex", MapKeyText.hex(proven.key()));
+            object.put("value", value);
+            object.put("height", state.height());
+            object.put("time_ms", state.logTimeMs());
+            object.put(
+                    "nodes",
+                    certificate.signatures().stream()
+                            .map(vote -> Map.of("id", NodeId.of(vote.node()).toString()))
+                            .toList());
+            object.put(
+                    "recoveries",
+                    chain.stream()
+                            .map(MapProof::state)
+                            .flatMap(ProofPrinter::recoveries)
+                            .map(recovery -> Map.of(
+                                    "height",
+                                    recovery.state().height(),
+                                    "id",
+                                    NodeId.of(recovery.node()).toString()))
+                            .toList());
+            console.line(Json.of(object));
+            return;
+        }
+        console.line("ledger %sof network %s at height %d, %s: %s"
+                .formatted(
+                        ledger == null ? "" : ledger + " ",
+                        network,
+                        state.height(),
+                        Instant.ofEpochMilli(state.logTimeMs()),
+                        value == null ? key + " has no value" : key + " is " + value));
+        for (final Certificate.Vote vote : certificate.signatures()) {
+            console.line("signed by member " + NodeId.of(vote.node()));
+        }
+        if (ledger != null) {
+            recoveries(chain.getFirst().state()).forEach(recovery -> console.line("main ledger " + describe(recovery)));
+        }
+        recoveries(proven.state()).forEach(recovery -> console.line(describe(recovery)));
+    }
+
+    /** Former members can invent a history, but not the signatures of the present ones. */
+    private void requireMembers(final StateProof proof) {
+        if (members.isEmpty()) {
+            return;
+        }
+        final List<Digest> actual = proof.check().signers(proof.state()).members();
+        if (!members.equals(Set.copyOf(actual))) {
+            throw new CommandFailure(name + ": the ledger has other members in this proof: "
+                    + actual.stream().map(node -> NodeId.of(node).toString()).collect(Collectors.joining(","))
+                    + ". If it never had these members, the proof is forged");
+        }
+    }
+
+    /** Returns the recoveries of the ledger before a state. */
+    public static Stream<Recovery> recoveries(final StateProof state) {
+        return state.changes().stream().filter(Recovery.class::isInstance).map(Recovery.class::cast);
+    }
+
+    public static String describe(final Recovery recovery) {
+        final String members = recovery.confirmers().isEmpty()
+                ? "member " + NodeId.of(recovery.node())
+                : "members "
+                        + recovery.confirmers().stream()
+                                .map(node -> NodeId.of(node).toString())
+                                .collect(Collectors.joining(", "));
+        return "recovered at height " + recovery.state().height() + " by " + members;
+    }
+}

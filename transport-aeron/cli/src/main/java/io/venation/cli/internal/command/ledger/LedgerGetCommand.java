@@ -1,0 +1,106 @@
+package io.venation.cli.internal.command.ledger;
+
+import io.venation.cli.CommandFailure;
+import io.venation.cli.Console;
+import io.venation.cli.Json;
+import io.venation.cli.RawText;
+import io.venation.cli.VenationMain;
+import io.venation.cli.internal.command.inspect.ProofPrinter;
+import io.venation.host.NodeClient;
+import io.venation.ledger.MapProof;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code venation ledger get}. */
+@Command(
+        name = "get",
+        description = "Print a value of the ledger, after checking the signatures of its members.",
+        footer = {
+            "",
+            "The value is usually about a second old. With --latest, it contains all changes that have succeeded before.",
+            "",
+            "Without --latest and --proof, a provisional value can be printed, and is marked: see venation ledger put --help",
+            "",
+            "Anyone can check the proof offline: venation inspect FILE",
+            "",
+            "Example:",
+            "  venation ledger get colour --proof colour.proof"
+        })
+public final class LedgerGetCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private LedgerOption node;
+
+    @Parameters(paramLabel = "KEY", description = "Key to look up.")
+    private String key;
+
+    @Option(
+            names = "--proof",
+            paramLabel = "FILE",
+            description = "Write a proof of the value to FILE, or a proof that the ledger does not contain KEY.")
+    private Path proof;
+
+    @Option(names = "--latest", description = "Read after all earlier changes. A majority of the members must run.")
+    private boolean latest;
+
+    @Option(names = "--json", description = "Print JSON instead of text.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws IOException {
+        final byte[] keyBytes = LedgerText.key(spec, key);
+        final MapProof found;
+        final NavigableMap<byte[], byte[]> provisional;
+        try (NodeClient client = node.connect()) {
+            // Read the provisional writes first, because a merge moves them into the state.
+            provisional = LedgerText.provisional(client, !latest && proof == null, keyBytes);
+            found = MapProof.of(latest ? client.latest(keyBytes, false) : client.state(false), keyBytes, client::frame);
+            if (proof != null) {
+                Files.write(proof, node.prove(client, found));
+            }
+        }
+        final Console console = Console.of(spec);
+        if (proof != null) {
+            ProofPrinter.recoveries(found.state())
+                    .forEach(recovery -> console.error("the ledger was " + ProofPrinter.describe(recovery)));
+        }
+        final long height = found.state().state().height();
+        final boolean isProvisional = provisional.containsKey(keyBytes);
+        final byte[] bytes = isProvisional ? provisional.get(keyBytes) : found.value();
+        final String value = bytes == null ? null : RawText.decode(bytes);
+        if (json) {
+            final Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("key", key);
+            fields.put("value", value);
+            fields.put("height", height);
+            if (isProvisional) {
+                fields.put("provisional", true);
+            }
+            console.line(Json.of(fields));
+        } else if (value != null) {
+            console.line(value + (isProvisional ? "  provisional" : ""));
+        }
+        if (isProvisional && value == null) {
+            throw new CommandFailure(
+                    key + ": a provisional write has deleted this key. Read the value in the ledger: add --latest");
+        }
+        if (value == null) {
+            throw new CommandFailure(key + ": the ledger does not contain this key at height " + height
+                    + ". List all entries: venation ledger scan ''" + node.arguments());
+        }
+        return VenationMain.EXIT_OK;
+    }
+}

@@ -1,0 +1,72 @@
+package io.venation.cli.internal.command.ledger;
+
+import io.venation.cli.Console;
+import io.venation.cli.Json;
+import io.venation.cli.VenationMain;
+import io.venation.cli.internal.option.RunningNodeOption;
+import io.venation.host.NodeClient;
+import io.venation.host.VenationNode;
+import io.venation.ledger.LedgerDefinition;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code venation ledger list}. */
+@Command(
+        name = "list",
+        description = "Print the named ledgers, in the order of their creation.",
+        footer = {
+            "",
+            "If the members of a ledger trust each other, they use four UDP ports for it. The list shows what to add to the port of a node.",
+            "",
+            "Examples:",
+            "  venation ledger list",
+            "  venation ledger members --ledger paris"
+        })
+public final class LedgerListCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private RunningNodeOption node;
+
+    @Option(names = "--json", description = "Print each ledger as JSON.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws IOException {
+        final List<LedgerDefinition> all;
+        try (NodeClient client = node.connect()) {
+            all = client.ledgers(false);
+        }
+        final Console console = Console.of(spec);
+        if (!json && all.isEmpty()) {
+            console.error("the network has no named ledgers. Create one: venation ledger create NAME NODE…");
+        } else if (!json) {
+            console.line("%-16s  %-12s  %s".formatted("ledger", "UDP ports", "id"));
+        }
+        for (final LedgerDefinition each : all) {
+            final List<Integer> ports = VenationNode.portOffsets(each);
+            final Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("ledger", each.name());
+            fields.put("port_offsets", ports);
+            fields.put("id", each.id().toString());
+            console.line(
+                    json
+                            ? Json.of(fields)
+                            : "%-16s  %-12s  %s"
+                                    .formatted(
+                                            each.name(),
+                                            "+" + ports.getFirst() + " to +" + ports.getLast(),
+                                            each.id()));
+        }
+        return VenationMain.EXIT_OK;
+    }
+}

@@ -1,0 +1,64 @@
+package io.venation.cli.internal.command.ledger;
+
+import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.option.RunningNodeOption;
+import io.venation.host.NodeClient;
+import io.venation.ledger.LedgerDefinition;
+import io.venation.ledger.MapProof;
+import io.venation.ledger.NamedProof;
+import java.io.IOException;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** Defines the options that select a ledger of a running node, and connects to it. */
+final class LedgerOption extends RunningNodeOption {
+    /** Checks the name of a ledger. */
+    static final class Name implements ITypeConverter<String> {
+        @Override
+        public String convert(final String text) {
+            if (!LedgerDefinition.isName(text)) {
+                throw new TypeConversionException("'" + text + "': must have " + LedgerDefinition.NAME_RULE);
+            }
+            return text;
+        }
+    }
+
+    @Option(
+            names = "--ledger",
+            paramLabel = "NAME",
+            converter = Name.class,
+            description = "A named ledger, from `venation ledger list` (default: the main ledger).")
+    private String name;
+
+    @Override
+    public NodeClient connect() throws IOException {
+        final NodeClient client = super.connect();
+        client.selectLedger(name);
+        return client;
+    }
+
+    /** Returns the end of a command that uses the same ledger, for messages. */
+    String arguments() {
+        return name == null ? "" : " --ledger " + name;
+    }
+
+    /** Returns the contents of a file that proves a value to anyone who knows the id of the network. */
+    byte[] prove(final NodeClient client, final MapProof value) throws IOException {
+        if (name == null) {
+            return value.toBytes();
+        }
+        client.selectLedger(null);
+        try {
+            return new NamedProof(MapProof.of(client.state(false), LedgerDefinition.key(name), client::frame), value)
+                    .toBytes();
+        } catch (final IllegalArgumentException e) {
+            throw new CommandFailure(
+                    name
+                            + ": the main ledger of the node does not contain this ledger. List them: venation ledger list",
+                    e);
+        } finally {
+            client.selectLedger(name);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.venation.cli.internal.command.link;
+
+import io.venation.cli.Json;
+import io.venation.cli.VenationMain;
+import io.venation.cli.internal.option.StorageCommand;
+import io.venation.cli.internal.process.Terminal;
+import io.venation.link.FrameProof;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** Implements {@code venation link prove}, which writes a proof that nodes had a frame on disk. */
+@Command(
+        name = "prove",
+        description = "Write a proof that nodes had a frame of a stream on disk.",
+        footer = {
+            "",
+            "The proof contains the data of the frame and the signatures of the nodes. Anyone can check it offline with"
+                    + " `venation inspect`. The source and its sinks sign if they use keys. With --json, the proof is"
+                    + " in Base64.",
+            "",
+            "Example:",
+            "  venation link prove /srv/orders 1204118 >proof"
+        })
+public final class LinkProveCommand extends StorageCommand {
+    @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the journal.")
+    private Path directory;
+
+    @Parameters(index = "1", paramLabel = "SEQUENCE", description = "Sequence of the frame.")
+    private long sequence;
+
+    @Override
+    protected int run() throws IOException {
+        if (Terminal.isTerminal(console()) && !json()) {
+            throw new ParameterException(
+                    spec().commandLine(), "The proof is binary. Write it to a file: append >proof to the command");
+        }
+        final byte[] proof = FrameProof.make(directory, sequence, kernels());
+        if (json()) {
+            console().line(Json.of(Map.of("proof", Base64.getEncoder().encodeToString(proof))));
+        } else {
+            console().write(proof);
+        }
+        return VenationMain.EXIT_OK;
+    }
+}

@@ -1,0 +1,182 @@
+package io.venation.cli.internal.command.node;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import io.venation.cam.StoreLedger;
+import io.venation.cli.CommandFailure;
+import io.venation.cli.Console;
+import io.venation.cli.Json;
+import io.venation.cli.VenationMain;
+import io.venation.cli.internal.option.RunningNodeOption;
+import io.venation.cli.internal.process.Progress;
+import io.venation.cli.internal.process.Signals;
+import io.venation.cli.internal.text.Amount;
+import io.venation.cli.internal.text.NodeStatusText;
+import io.venation.frame.LatticeFrame;
+import io.venation.host.NodeClient;
+import io.venation.ledger.CertifiedMap;
+import io.venation.receipt.Digest;
+import io.venation.security.NodeId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code venation node drain}. */
+@Command(
+        name = "drain",
+        description = "Copy all frames of a node to others, so that it can be removed without the loss of a copy.",
+        footer = {
+            "",
+            "The command ends when the node stores no frames any more. If it is interrupted, the nodes continue. Run it again"
+                    + " to wait for them. The node remains a member of the network until `venation node remove`.",
+            "",
+            "Examples:",
+            "  venation node drain 10.0.0.3:40920",
+            "  venation node drain 10.0.0.3:40920 --cancel"
+        })
+public final class NodeDrainCommand implements Callable<Integer> {
+    private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private RunningNodeOption node;
+
+    @Parameters(paramLabel = "NODE", description = "Address of the node, or its id from `venation node status --json`.")
+    private String drained;
+
+    @Option(names = "--cancel", description = "Let the node store frames again.")
+    private boolean isCancelled;
+
+    @Option(names = "--json", description = "Print JSON instead of text.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws IOException {
+        try (NodeClient client = node.connect()) {
+            final Map<String, Object> status = JSON.std.mapFrom(client.status());
+            final NodeId id = NodeStatusText.find(NodeStatusText.nodes(status), drained);
+            final Map<Digest, Long> capacities = capacities(client);
+            if (capacities.getOrDefault(id.digest(), StoreLedger.LOST) == StoreLedger.LOST) {
+                throw new CommandFailure(
+                        drained + ": stores no frames for the network. List the nodes: venation node status");
+            }
+            if (!isCancelled) {
+                requireRoom(status, id, capacities);
+            }
+            client.submitCertified(io.venation.cam.StoreCommand.drain(id.digest(), !isCancelled)
+                    .toBytes());
+            if (isDrained(client, id) == isCancelled) {
+                throw new CommandFailure("the ledger has not confirmed the command. Try again");
+            }
+            if (!isCancelled) {
+                Signals.defer();
+                await(client, id);
+            }
+            final Console console = Console.of(spec);
+            if (json) {
+                console.line(Json.of(Map.of("node", id.toString(), "drained", !isCancelled)));
+            } else {
+                console.line(
+                        isCancelled
+                                ? drained + " stores frames again"
+                                : drained + " stores no frames any more. Exclude it: venation node remove " + drained);
+            }
+            return VenationMain.EXIT_OK;
+        }
+    }
+
+    /** Returns the latest {@link StoreLedger#capacities}. */
+    private static Map<Digest, Long> capacities(final NodeClient client) throws IOException {
+        return StoreLedger.capacities(new CertifiedMap(client.state(true).state(), client::frame));
+    }
+
+    private static boolean isDrained(final NodeClient client, final NodeId id) throws IOException {
+        return capacities(client).getOrDefault(id.digest(), StoreLedger.LOST) == StoreLedger.DRAINED;
+    }
+
+    /** Fails if the other nodes cannot store all copies. */
+    private void requireRoom(final Map<String, Object> status, final NodeId id, final Map<Digest, Long> capacities) {
+        if (!(status.get("store") instanceof final Map<?, ?> store) || !(store.get("frames") instanceof Number)) {
+            throw new CommandFailure("the node has not read the ledger yet. Try again");
+        }
+        final int copies = ((Number) store.get("copies")).intValue();
+        final long bytes = ((Number) store.get("frames")).longValue() * LatticeFrame.LENGTH;
+        final List<Long> others = NodeStatusText.nodes(status).stream()
+                .filter(each -> List.of("alive", "suspected").contains(each.get("state")))
+                .map(each -> NodeId.parse(each.get("node").toString()))
+                .filter(each -> !each.equals(id))
+                .map(each -> capacities.getOrDefault(each.digest(), 0L))
+                .filter(capacity -> capacity > 0)
+                .toList();
+        if (others.size() < copies) {
+            throw new CommandFailure(drained + ": must keep its frames, because they need " + copies
+                    + " other nodes, and only " + others.size()
+                    + " run. Start another one: venation node start --store --join LINE");
+        }
+        final long room = others.stream()
+                .mapToLong(capacity -> Math.min(bytes, capacity / 10 * 9))
+                .sum();
+        if (room < copies * bytes) {
+            throw new CommandFailure(drained + ": must keep its frames, because the other nodes lack "
+                    + Amount.of(copies * bytes - room)
+                    + ". Add a node, or free space: venation store rm, then venation store sweep");
+        }
+    }
+
+    /** Waits until the node has no shard, and has freed all frames. */
+    private void await(final NodeClient client, final NodeId id) throws IOException {
+        long left = bytes(shards(client, id));
+        final long total = left;
+        try (Progress progress = Progress.of(Console.of(spec), "moved", total, json)) {
+            List<Map<?, ?>> shards = shards(client, id);
+            while (!shards.isEmpty() || frameCount(client, id) > 0) {
+                if (!isDrained(client, id)) {
+                    throw new CommandFailure(drained + ": another command has cancelled this, or removed the node");
+                }
+                left = Math.min(left, bytes(shards));
+                progress.accept(total - left);
+                Signals.pause(PAUSE_NS);
+                shards = shards(client, id);
+            }
+        }
+    }
+
+    /** Returns the shards that a node stores, or will store. */
+    private static List<Map<?, ?>> shards(final NodeClient client, final NodeId id) throws IOException {
+        final Map<?, ?> store = (Map<?, ?>) JSON.std.mapFrom(client.status()).get("store");
+        return ((List<?>) store.get("shards"))
+                .stream()
+                        .<Map<?, ?>>map(shard -> (Map<?, ?>) shard)
+                        .filter(shard -> ((List<?>) shard.get("holders")).contains(id.toString())
+                                || id.toString().equals(shard.get("joining")))
+                        .collect(Collectors.toList());
+    }
+
+    /** Returns how many frames a node has on its disk. After a recovery of the ledger, it can be the only one with some of them. */
+    private static long frameCount(final NodeClient client, final NodeId id) throws IOException {
+        return NodeStatusText.nodes(JSON.std.mapFrom(client.status())).stream()
+                .filter(each -> id.toString().equals(each.get("node")))
+                .map(each -> each.get("frames")) // null if the node does not run
+                .filter(Number.class::isInstance)
+                .mapToLong(frames -> ((Number) frames).longValue())
+                .sum();
+    }
+
+    private static long bytes(final List<Map<?, ?>> shards) {
+        return shards.stream()
+                .map(shard -> shard.get("frames"))
+                .filter(Number.class::isInstance)
+                .mapToLong(frames -> ((Number) frames).longValue() * LatticeFrame.LENGTH)
+                .sum();
+    }
+}

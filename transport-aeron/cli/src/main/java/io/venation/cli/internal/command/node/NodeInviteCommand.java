@@ -1,0 +1,55 @@
+package io.venation.cli.internal.command.node;
+
+import io.venation.cli.Console;
+import io.venation.cli.Json;
+import io.venation.cli.VenationMain;
+import io.venation.cli.internal.option.DurationText;
+import io.venation.cli.internal.option.NodeOption;
+import io.venation.host.Invitation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Implements {@code venation node invite}. */
+@Command(
+        name = "invite",
+        description = "Print the line with which new nodes join the network of this node.",
+        footer = {
+            "",
+            "The line contains a secret. Until it expires, it lets any machine join the network. Pass it to"
+                    + " `venation node start --join -` on the new machine.",
+            "",
+            "Example:",
+            "  venation node invite --for 1h | ssh b venation node start --listen b:40920 --join -"
+        })
+public final class NodeInviteCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private NodeOption node;
+
+    @Option(
+            names = "--for",
+            paramLabel = "TIME",
+            defaultValue = "24h",
+            converter = DurationText.class,
+            description = "How long the line is valid (default ${DEFAULT-VALUE}). It expires up to an hour later.")
+    private Duration duration;
+
+    @Option(names = "--json", description = "Print JSON instead of text.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws IOException {
+        final Invitation invitation = node.directory().invite(System.currentTimeMillis() + duration.toMillis());
+        Console.of(spec).line(json ? Json.of(Map.of("join", invitation.line())) : invitation.line());
+        return VenationMain.EXIT_OK;
+    }
+}

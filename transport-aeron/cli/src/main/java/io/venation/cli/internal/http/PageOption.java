@@ -1,0 +1,72 @@
+package io.venation.cli.internal.http;
+
+import io.venation.cli.internal.option.HostPort;
+import io.venation.cli.internal.text.CommandMetrics;
+import io.venation.cli.internal.text.LinkStatusText;
+import io.venation.link.LinkMetrics;
+import io.venation.metrics.Metrics;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Spec.Target;
+
+/** Defines the options of the {@link PageServer} for the commands that run until they are interrupted. */
+public final class PageOption {
+    private static final int PORT_LIMIT = 65_535;
+
+    @Spec(Target.MIXEE)
+    private CommandSpec spec;
+
+    private int port = PageServer.DEFAULT_PORT;
+
+    @Option(
+            names = "--metrics",
+            paramLabel = "HOST:PORT",
+            converter = HostPort.Converter.class,
+            description =
+                    "Also offer /metrics at this address, for Prometheus on another machine. Anyone who reaches the"
+                            + " address can read them.")
+    private HostPort metrics;
+
+    @Option(
+            names = "--page",
+            paramLabel = "PORT",
+            description = "Port of the status page, which all users of this machine can read. 0 for none (default: "
+                    + PageServer.DEFAULT_PORT + ", or any port if that is in use).")
+    private void port(final int value) {
+        if (value < 0 || value > PORT_LIMIT) {
+            throw new ParameterException(spec.commandLine(), "--page=" + value + ": must be 0.." + PORT_LIMIT);
+        }
+        port = value;
+    }
+
+    /**
+     * Opens the page of a command that has only metrics.
+     *
+     * @param directory that the command writes or serves.
+     */
+    public PageServer open(final Path directory, final Metrics.Source... sources) throws IOException {
+        return PageServer.open(port, metrics, PageServer.Content.of(spec.qualifiedName(), directory, sources));
+    }
+
+    /** Opens the page of a site of a link. */
+    public PageServer openLink(final Path directory, final Metrics.Source streams) throws IOException {
+        return open(
+                List.of(streams, new LinkMetrics(directory), new CommandMetrics(directory)),
+                () -> LinkStatusText.details(directory),
+                null);
+    }
+
+    /** Opens a page, see {@link PageServer.Content}. */
+    public PageServer open(
+            final List<Metrics.Source> sources, final Supplier<Map<String, Object>> details, final Gateway gateway)
+            throws IOException {
+        return PageServer.open(port, metrics, new PageServer.Content(spec.qualifiedName(), sources, details, gateway));
+    }
+}

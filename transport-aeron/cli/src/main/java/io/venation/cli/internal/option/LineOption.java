@@ -1,0 +1,45 @@
+package io.venation.cli.internal.option;
+
+import io.venation.aeron.LineOptions;
+import io.venation.cli.LineUnit;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Spec.Target;
+
+/** Defines {@code --rate} and {@code --parity} for the commands that send frames to other machines. */
+public final class LineOption {
+    @Spec(Target.MIXEE)
+    private CommandSpec spec;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "BITS",
+            converter = LineUnit.Rate.class,
+            description = "Highest rate in bits per second, for example 80m or 2g (default: what the line carries).")
+    private Long bytesPerSecond;
+
+    private Integer parity;
+
+    @Option(
+            names = "--parity",
+            paramLabel = "N",
+            description = "Send one more datagram for N datagrams, 1 to 64, so that the receiver can rebuild a lost one"
+                    + " without a round trip (default: none).")
+    void parity(final int value) {
+        try {
+            parity = new LineOptions(LineOptions.NO_LIMIT, value).parity();
+        } catch (final IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), "--parity=" + value + ": must be from 0 to 64", e);
+        }
+    }
+
+    /** Returns the settings. */
+    public LineOptions options() {
+        final LineOptions defaults = LineOptions.ofProperties();
+        return new LineOptions(
+                bytesPerSecond == null ? defaults.bytesPerSecond() : bytesPerSecond,
+                parity == null ? defaults.parity() : parity);
+    }
+}

@@ -1,0 +1,182 @@
+package io.venation.cli.internal.option;
+
+import io.venation.aeron.ChannelKeys;
+import io.venation.aeron.EmbeddedDriver;
+import io.venation.aeron.LineOptions;
+import io.venation.cli.Console;
+import io.venation.security.CipherWarmUp;
+import io.venation.security.EarlySocket;
+import io.venation.security.KeyDirectory;
+import io.venation.security.TrustedNode;
+import io.venation.session.NodeConnections;
+import io.venation.session.SessionEndpoint;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import org.agrona.concurrent.SystemNanoClock;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.Spec.Target;
+import picocli.CommandLine.TypeConversionException;
+
+/** Defines the options that choose how a command protects its connections: with the keys of this node, or not at all. */
+public final class NetworkOption {
+    /** An IP address, which is not the name of a node. */
+    private static final Pattern ADDRESS = Pattern.compile("[\\d.]+|.*:.*");
+
+    @Spec(Target.MIXEE)
+    private CommandSpec spec;
+
+    @Option(
+            names = "--keys",
+            paramLabel = "DIR",
+            description =
+                    "Authenticate and encrypt with the key and the trusted nodes in this directory, on loopback too"
+                            + " (default: ~/.config/venation/keys outside loopback, no keys on loopback).")
+    private Path directory;
+
+    @Mixin
+    private PasswordOption password;
+
+    @Option(
+            names = "--open",
+            description =
+                    "Outside loopback, neither authenticate nor encrypt. Both ends need this option. Use it only in a"
+                            + " closed network.")
+    private boolean isOpen;
+
+    private KeyDirectory keys;
+
+    /** See {@link #clientKeys}; null if there is none. */
+    private EarlySocket early;
+
+    private HostPort earlyAddress;
+
+    private Path directory() {
+        return directory == null ? KeyDirectory.defaultPath() : directory;
+    }
+
+    /**
+     * Returns the address of a peer.
+     *
+     * @param text {@code HOST:PORT}, or as for {@link #node}.
+     * @return the address, with the node if the text is a name.
+     */
+    public HostPort peer(final String text) throws IOException {
+        final HostPort node = node(text);
+        if (node != null) {
+            return node;
+        }
+        try {
+            return new HostPort.Converter().convert(text);
+        } catch (final TypeConversionException e) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    text.indexOf(':') >= 0
+                            ? text + ": " + e.getMessage()
+                            : text + ": must be HOST:PORT, or a trusted node with an address. To add the address:"
+                                    + " venation keys trust NAME ID --at HOST:PORT",
+                    e);
+        }
+    }
+
+    /**
+     * Returns the address of a trusted node.
+     *
+     * @param text {@code NAME}, or {@code NAME:PORT} for another port.
+     * @return null if no trusted node with an address has this name.
+     */
+    public HostPort node(final String text) throws IOException {
+        final HostPort given = HostPort.orNull(text);
+        if (given != null && (isOpen || ADDRESS.matcher(given.host()).matches())) {
+            return null;
+        }
+        final String name = given == null ? text : given.host();
+        final TrustedNode node =
+                PasswordOption.withoutPassword(directory()).trusted().find(name);
+        final HostPort address = node == null ? null : HostPort.orNull(node.address());
+        return address == null
+                ? null
+                : new HostPort(address.host(), given == null ? address.port() : given.port(), name);
+    }
+
+    /**
+     * Returns the keys for connections from or to an address. The address of the listener decides. Outside loopback, this
+     * method also starts the {@link CipherWarmUp}.
+     *
+     * @param address of the listener.
+     * @param danger  what others can do without keys, a verb phrase for a warning; null for no warning.
+     * @return null if the connections are open.
+     */
+    public KeyDirectory keys(final HostPort address, final String danger) throws IOException {
+        return keys(address, danger, false);
+    }
+
+    /** Returns the keys, as {@link #keys} does. Outside loopback, also opens the TCP connection for {@link #connect}. */
+    public KeyDirectory clientKeys(final HostPort address, final String danger) throws IOException {
+        return keys(address, danger, true);
+    }
+
+    private KeyDirectory keys(final HostPort address, final String danger, final boolean connects) throws IOException {
+        final InetAddress resolved = address.address();
+        final boolean isLoopback = ChannelKeys.isLoopback(address.host());
+        if (isOpen && (directory != null || address.node() != null)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    directory != null
+                            ? "Use either --keys or --open, not both"
+                            : "--open: give HOST:PORT instead of " + address.node()
+                                    + ", which is identified by its key");
+        }
+        if (isOpen || directory == null && address.node() == null && isLoopback) {
+            if (!isLoopback && danger != null) {
+                Console.of(spec)
+                        .error("warning: " + address.host()
+                                + " is not loopback and this link is unauthenticated: anyone who reaches the port can "
+                                + danger);
+            }
+            return null;
+        }
+        if (!isLoopback) {
+            if (connects && keys == null) {
+                early = new EarlySocket(new InetSocketAddress(resolved, address.port()), SystemNanoClock.INSTANCE);
+                earlyAddress = address;
+            }
+            CipherWarmUp.start();
+        }
+        if (keys == null) {
+            keys = password.open(Console.of(spec), directory());
+        }
+        return keys;
+    }
+
+    /** Returns the connections of a driver. The arguments and the result are null if the connections are open. */
+    public static NodeConnections connections(final EmbeddedDriver driver, final KeyDirectory keys) {
+        return keys == null ? null : new NodeConnections(driver, keys, SystemNanoClock.INSTANCE);
+    }
+
+    /**
+     * Starts to connect to a listener. The caller then starts the driver: {@link HostPort#launchDriver(LineOptions,
+     * NodeConnections)}. The keys and the result are null if the connections are open.
+     */
+    public NodeConnections connect(final HostPort address, final SessionEndpoint listener, final KeyDirectory own) {
+        final EarlySocket socket = address.equals(earlyAddress) ? early : null;
+        earlyAddress = null;
+        return own == null ? null : NodeConnections.begin(listener, socket, own, SystemNanoClock.INSTANCE);
+    }
+
+    /** Returns the part of a greeting that tells how many nodes can connect, for example {@code " from 1 trusted node"}. */
+    public static String trusted(final String preposition, final KeyDirectory keys) throws IOException {
+        if (keys == null) {
+            return "";
+        }
+        final int count = keys.trusted().nodes().size();
+        return " " + preposition + " " + count + " trusted node" + (count == 1 ? "" : "s")
+                + (count == 0 ? " (to add one: venation keys trust NAME ID" + keys.option() + ")" : "");
+    }
+}

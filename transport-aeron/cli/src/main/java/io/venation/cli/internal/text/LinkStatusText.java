@@ -1,0 +1,81 @@
+package io.venation.cli.internal.text;
+
+import io.venation.journal.JournalControl;
+import io.venation.journal.JournalDirectory;
+import io.venation.journal.JournalGap;
+import io.venation.journal.PeerStatus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Describes the journal of a link, for commands and for the status page. */
+public final class LinkStatusText {
+    private LinkStatusText() {}
+
+    /** Describes frames that a sink with {@code --restart} has left out. */
+    public static String gapText(final JournalGap gap) {
+        return String.format(
+                Locale.ROOT,
+                "frames %,d to %,d are missing: the source no longer had them",
+                gap.first(),
+                gap.end() - 1);
+    }
+
+    /** Returns the fields of the {@link StatusJson} that are no metrics. While the directory has no journal, there is only its name. */
+    public static Map<String, Object> details(final Path directory) {
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("directory", directory.toString());
+        try {
+            if (JournalDirectory.hasJournal(directory)) {
+                try (JournalControl control = JournalControl.open(directory)) {
+                    addJournal(fields, directory, control);
+                }
+            }
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+        return fields;
+    }
+
+    private static void addJournal(final Map<String, Object> fields, final Path directory, final JournalControl control)
+            throws IOException {
+        final List<Object> sites = new ArrayList<>();
+        for (final PeerStatus peer : control.peers()) {
+            final Map<String, Object> site = new LinkedHashMap<>();
+            site.put("name", peer.name());
+            site.put("durable", peer.durable());
+            site.put("heard_ms", peer.heardMs());
+            site.put("error", peer.failure().isEmpty() ? null : peer.failure());
+            sites.add(site);
+        }
+        final JournalControl.Position position = control.durablePosition();
+        fields.put("stream", control.header().streamId().toString());
+        fields.put("first", control.first());
+        fields.put("chain_head", position == null ? null : position.chainHead().toString());
+        fields.put("refused_datagrams", control.refusedDatagrams());
+        fields.put(
+                "gaps",
+                JournalGap.list(directory).stream()
+                        .map(gap -> Map.of("first", gap.first(), "next", gap.end()))
+                        .toList());
+        fields.put("sites", sites);
+    }
+
+    /** Formats a time with its two largest units at most. */
+    public static String duration(final long ms) {
+        if (ms < 10_000) {
+            return ms + " ms";
+        }
+        final long seconds = ms / 1_000;
+        if (seconds < 600) {
+            return seconds + " s";
+        }
+        final long minutes = seconds / 60;
+        return minutes < 600 ? minutes + " min" : minutes < 2_880 ? minutes / 60 + " h" : minutes / 1_440 + " days";
+    }
+}

@@ -1,0 +1,140 @@
+package io.venation.cli.internal.text;
+
+import io.venation.metrics.Metric;
+import io.venation.metrics.Samples;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Formats one update of {@code venation top}: a table of metrics, and a table of peers. */
+public final class TopScreen {
+    private static final String ROW = "%-40s %14s %18s";
+
+    private TopScreen() {}
+
+    /**
+     * Contains the JSON of a status page.
+     *
+     * @param values by metric and by the values of the labels. Metrics of a later version are missing.
+     */
+    public record Status(String title, Map<Metric, Map<String, Double>> values, List<Metric> peerMetrics) {
+        public static Status of(final Map<String, Object> json) {
+            final Map<Metric, Map<String, Double>> values = new EnumMap<>(Metric.class);
+            final List<Metric> peerMetrics = new ArrayList<>();
+            final Map<?, ?> metrics = (Map<?, ?>) json.get("metrics");
+            for (final Metric metric : Metric.values()) {
+                if (metrics.get(metric.exportedName()) instanceof final Map<?, ?> fields) {
+                    final Map<String, Double> samples = values.computeIfAbsent(metric, _ -> new LinkedHashMap<>());
+                    for (final Object sample : (List<?>) fields.get("samples")) {
+                        final Map<?, ?> labels = (Map<?, ?>) ((Map<?, ?>) sample).get("labels");
+                        samples.put(
+                                labels.values().stream().map(Object::toString).collect(Collectors.joining(" ")),
+                                ((Number) ((Map<?, ?>) sample).get("value")).doubleValue());
+                        if (labels.containsKey(Samples.PEER) && !peerMetrics.contains(metric)) {
+                            peerMetrics.add(metric);
+                        }
+                    }
+                }
+            }
+            final Object subject = json.get("node") instanceof final String node
+                    ? NodeStatusText.shorten(node)
+                    : json.get("directory");
+            return new Status(json.get("command") + " " + subject, values, peerMetrics);
+        }
+
+        double value(final Metric metric, final String label) {
+            return values.getOrDefault(metric, Map.of()).getOrDefault(label, 0.0);
+        }
+    }
+
+    /** Returns the lines of an update. Rates are missing if the command has started again since the previous one. */
+    public static List<String> lines(final Status previous, final Status status) {
+        final double uptime = status.value(Metric.UPTIME_SECONDS, "");
+        final double seconds = uptime - previous.value(Metric.UPTIME_SECONDS, "");
+        final List<String> lines = new ArrayList<>(List.of(
+                status.title() + ", running for " + format(Metric.Unit.SECONDS, Math.floor(uptime)),
+                "",
+                ROW.formatted("", "per second", "now")));
+        status.values().forEach((metric, values) -> {
+            if (metric == Metric.UPTIME_SECONDS || status.peerMetrics().contains(metric)) {
+                return;
+            }
+            final int before = lines.size();
+            values.forEach((label, value) -> {
+                if (value != 0) {
+                    final double rate = (value - previous.value(metric, label)) / seconds;
+                    lines.add(row(metric, label, seconds > 0 ? rate : -1, value));
+                }
+            });
+            if (lines.size() == before) {
+                lines.add(row(metric, "", 0, 0));
+            }
+        });
+        if (!status.peerMetrics().isEmpty()) {
+            lines.add("");
+            addPeers(lines, status);
+        }
+        return lines;
+    }
+
+    private static String row(final Metric metric, final String label, final double rate, final double value) {
+        return ROW.formatted(
+                metric.title() + (label.isEmpty() ? "" : ": " + label),
+                metric.isCounter() && rate >= 0 ? format(metric.unit(), rate) : "",
+                format(metric.unit(), value));
+    }
+
+    private static void addPeers(final List<String> lines, final Status status) {
+        final TreeSet<String> peers = new TreeSet<>();
+        status.peerMetrics()
+                .forEach(metric -> peers.addAll(status.values().get(metric).keySet()));
+        final List<List<String>> rows = new ArrayList<>();
+        rows.add(new ArrayList<>(List.of(Samples.PEER)));
+        peers.forEach(peer -> rows.add(new ArrayList<>(List.of(peer))));
+        for (final Metric metric : status.peerMetrics()) {
+            rows.getFirst().add(metric.title());
+            for (final List<String> row : rows.subList(1, rows.size())) {
+                final Double value = status.values().get(metric).get(row.getFirst());
+                row.add(
+                        value == null
+                                ? "-"
+                                : metric == Metric.LINK_CONNECTED
+                                        ? value > 0 ? "yes" : "no"
+                                        : format(metric.unit(), value));
+            }
+        }
+        final int[] widths = new int[rows.getFirst().size()];
+        for (final List<String> row : rows) {
+            for (int i = 0; i < widths.length; i++) {
+                widths[i] = Math.max(widths[i], row.get(i).length());
+            }
+        }
+        for (final List<String> row : rows) {
+            final StringBuilder line = new StringBuilder(("%-" + widths[0] + "s").formatted(row.getFirst()));
+            for (int i = 1; i < widths.length; i++) {
+                line.append(("  %" + widths[i] + "s").formatted(row.get(i)));
+            }
+            lines.add(line.toString());
+        }
+    }
+
+    private static String format(final Metric.Unit unit, final double value) {
+        return switch (unit) {
+            case COUNT -> String.format(Locale.ROOT, "%,d", Math.round(value));
+            case BYTES -> Amount.of(Math.round(value));
+            case BYTES_PER_SECOND -> Amount.of(Math.round(value)) + "/s";
+            case RATIO -> String.format(Locale.ROOT, "%.2f %%", 100 * value);
+            case SECONDS ->
+                value > 0 && value < 0.01
+                        ? String.format(Locale.ROOT, "%.2f ms", 1e3 * value)
+                        : value >= 1 && value < 10
+                                ? String.format(Locale.ROOT, "%.1f s", value)
+                                : LinkStatusText.duration(Math.round(1e3 * value));
+        };
+    }
+}

@@ -1,0 +1,80 @@
+package io.venation.cli.internal.command.link;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import io.venation.SmallDisk;
+import io.venation.cli.CommandRun;
+import io.venation.cli.Console;
+import io.venation.cli.RawText;
+import io.venation.frame.LatticeFrame;
+import io.venation.journal.JournalControl;
+import io.venation.transfer.Turns;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.nio.channels.Channels;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code link write} on a disk that becomes full. */
+@Timeout(120)
+final class LinkWriteDiskTest {
+    private static final int FRAME_COUNT = 100;
+    /** Leaves space for the control file and about 40 frames. The last one fits only in part. */
+    private static final int FILLER_LENGTH = 1024 * 1024;
+
+    @TempDir
+    private Path disk;
+
+    @Test
+    void shouldWaitForSpaceAndWriteEachFrameOnce() throws Exception {
+        assumeTrue(SmallDisk.mount(disk, "size=2m"), "skipped: this user cannot mount a small disk");
+        try {
+            final Path filler = Files.write(disk.resolve("filler"), new byte[FILLER_LENGTH]);
+            final Path journal = disk.resolve("journal");
+            final byte[] input = new byte[FRAME_COUNT * LatticeFrame.LENGTH];
+            new Random(FRAME_COUNT).nextBytes(input);
+            final ByteArrayOutputStream out = new ByteArrayOutputStream();
+            final ByteArrayOutputStream err = new ByteArrayOutputStream();
+            final Console console = CommandRun.console(Channels.newChannel(new ByteArrayInputStream(input)), out, err);
+            final FutureTask<Integer> command = new FutureTask<>(
+                    () -> CommandRun.run(new String[] {"link", "write", journal.toString(), "--json"}, console));
+            final Thread thread = Thread.ofPlatform().daemon().start(command);
+            try {
+                Turns.until(
+                        () -> command.isDone() || err.size() > 0 && thread.getState() == Thread.State.TIMED_WAITING);
+                assertFalse(command.isDone(), err::toString);
+                try (JournalControl control = JournalControl.open(journal)) {
+                    final long writtenCount = control.written();
+                    assertTrue(writtenCount > 0 && writtenCount < FRAME_COUNT, "writtenCount=" + writtenCount);
+                    Turns.until(() -> control.durable() == writtenCount); // a source can send them meanwhile
+                }
+            } finally {
+                Files.delete(filler);
+            }
+
+            assertEquals(0, command.get(), err::toString);
+            assertEquals(
+                    "venation: " + journal + ": the disk is full. The command continues when there is space\n",
+                    RawText.decode(err.toByteArray()));
+            assertEquals(
+                    Map.of("frames", FRAME_COUNT, "bytes", input.length, "next", FRAME_COUNT),
+                    JSON.std.mapFrom(out.toByteArray()));
+            final CommandRun read = CommandRun.of("link", "read", journal.toString());
+            assertEquals(0, read.exitCode(), read.err());
+            assertArrayEquals(input, read.outBytes());
+        } finally {
+            SmallDisk.unmount(disk);
+        }
+    }
+}

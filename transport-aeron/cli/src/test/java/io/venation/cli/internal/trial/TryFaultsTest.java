@@ -1,0 +1,63 @@
+package io.venation.cli.internal.trial;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import io.venation.cli.CommandRun;
+import io.venation.cli.Forked;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/**
+ * Injects hundreds of faults into each scenario of {@code venation try}. {@code .ci/run} runs each scenario for only 20 s. Each scenario has a
+ * method of its own, so that {@code .ci/long} can run it alone.
+ */
+@EnabledIfSystemProperty(named = "venation.try.seconds", matches = ".+")
+@Timeout(value = 2, unit = TimeUnit.HOURS)
+final class TryFaultsTest {
+    private static void survive(final String scenario, final int wantedCount) throws Exception {
+        final String seconds = System.getProperty("venation.try.seconds");
+        for (int faultCount = 0; faultCount < wantedCount; ) {
+            final CommandRun run =
+                    Forked.withInput(new byte[0], "try", scenario, "--port", "0", "--seconds", seconds, "--json");
+            System.out.print(run.out());
+            assertEquals(0, run.exitCode(), run::toString);
+            final Map<String, Object> result = JSON.std.mapFrom(run.out());
+            assertEquals(true, result.get("ok"), run::toString);
+            faultCount += (int) result.get("faults");
+        }
+    }
+
+    @Test
+    void shouldPassTryNodes() throws Exception {
+        survive("nodes", 300);
+    }
+
+    @Test
+    void shouldPassTryLedger() throws Exception {
+        survive("ledger", 200);
+    }
+
+    @Test
+    void shouldPassTryCut() throws Exception {
+        survive("cut", 200);
+    }
+
+    @Test
+    void shouldPassTryStrangers() throws Exception {
+        survive("strangers", 200);
+    }
+
+    @Test
+    void shouldPassTryBank() throws Exception {
+        survive("bank", 200);
+    }
+
+    @Test
+    void shouldPassTryNetwork() throws Exception {
+        survive("network", 300);
+    }
+}
