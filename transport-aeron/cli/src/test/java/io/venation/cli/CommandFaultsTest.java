@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * work, and neither temporary files nor shared memory may remain. {@link StoppedProcessTest} tests SIGSTOP, and {@code
  * StoreDiskTest} tests {@code store put} on such disks.
  */
+@Tag("slow")
 final class CommandFaultsTest {
     private static final Map<String, Integer> EXIT_CODES = Map.of("INT", 130, "TERM", 143, "KILL", 137);
     /** A receiver forces its store after this number of new bytes. Other processes then see the frames. */

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.agrona.CloseHelper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the commands in documents that show two sites, and compares their output. */
 @Timeout(120)
+@Tag("slow")
 final class ConsoleDocumentsTest {
     private static final Pattern SESSION = Pattern.compile("```console\n(site-.*?)```", Pattern.DOTALL);
     private static final Pattern COMMAND =
@@ -36,7 +38,7 @@ final class ConsoleDocumentsTest {
     /** The texts of the document for which this test has others: addresses and ids of nodes. */
     private final Map<String, String> replacements = new LinkedHashMap<>();
 
-    private final List<Forked> servers = new ArrayList<>();
+    private final List<Threaded> servers = new ArrayList<>();
 
     private String replace(final String text, final Path site) {
         ADDRESS.matcher(text)
@@ -66,9 +68,7 @@ final class ConsoleDocumentsTest {
             return;
         }
         if (words.matches("(receive|link source|link sink) .*")) {
-            final Forked server = node.start(words.split(" "));
-            servers.add(server);
-            server.waitFor(() -> server.err().contains("until interrupted"));
+            servers.add(node.serve(words.split(" ")));
             return;
         }
         final String input = command.group(2) == null ? "" : command.group(2) + '\n';
@@ -83,9 +83,7 @@ final class ConsoleDocumentsTest {
 
     private void runNode(final String words, final String output) throws Exception {
         if (words.startsWith("node start ")) {
-            final Forked node = Forked.start(List.of(), Map.of(), (words + " --page 0").split(" "));
-            servers.add(node);
-            node.waitFor(() -> node.err().contains(" runs at "));
+            servers.add(Threaded.start((words + " --page 0").split(" ")));
             return;
         }
         final CommandRun run = CommandRun.of(words.split(" "));

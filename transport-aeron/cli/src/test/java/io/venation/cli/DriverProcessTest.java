@@ -19,6 +19,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ final class DriverProcessTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"replicate", "hash"})
+    @Tag("slow")
     void shouldRemoveWhatAProcessLeftThatWasKilledWhileItsDriverStarted(final String next) throws Exception {
         final String target = folder.resolve("target").toString();
         try (Forked killed =
@@ -102,6 +104,7 @@ final class DriverProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotFollowLinksInSharedMemory() throws Exception {
         final Path victim = Files.createDirectories(folder.resolve("victim/aeron"));
         Files.createFile(victim.resolve("file"));
@@ -117,6 +120,7 @@ final class DriverProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSayInOneLineThatSharedMemoryIsFull() throws Exception {
         final Path small = Files.createDirectory(folder.resolve("small"));
         final String shrink = "mount -o remount,size=8m /dev/shm && mount -t tmpfs -o size=8m tmpfs '" + small + "'";
@@ -139,9 +143,11 @@ final class DriverProcessTest {
 
     /** Streams between nodes stay open for days, so their senders do not begin them again. */
     @Test
+    @Tag("slow")
     void shouldAcceptAStreamWhenSharedMemoryIsFreeAgain() throws Exception {
         final List<String> command = new ArrayList<>(withOwnMemory("mount -o remount,size=300m /dev/shm"));
-        command.addAll(Forked.java(FullMemoryProcess.class.getName(), FreePort.findAddress()));
+        command.addAll(
+                Forked.java("-XX:TieredStopAtLevel=1", FullMemoryProcess.class.getName(), FreePort.findAddress()));
         final Process process =
                 new ProcessBuilder(command).redirectErrorStream(true).start();
         final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -150,6 +156,7 @@ final class DriverProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSayWhatALineNeedsIfSharedMemoryIsSmall() throws Exception {
         final CommandRun outcome = Forked.run(
                 withOwnMemory("mount -o remount,size=512m /dev/shm"),

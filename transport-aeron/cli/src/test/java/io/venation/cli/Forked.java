@@ -14,13 +14,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Runs the command in a JVM of its own, with the flags of the launcher. */
-public final class Forked implements AutoCloseable {
+public final class Forked implements RunningCommand {
     public static final List<String> ON_A_TERMINAL =
             List.of("sh", "-c", "exec script --quiet --return --flush --command \"exec $*\" /dev/null", "sh");
 
@@ -108,22 +107,19 @@ public final class Forked implements AutoCloseable {
         return process;
     }
 
+    @Override
     public String err() throws IOException {
         return Files.readString(err, StandardCharsets.ISO_8859_1);
     }
 
+    @Override
     public String out() throws IOException {
         return Files.readString(out, StandardCharsets.ISO_8859_1);
     }
 
-    /** Waits until a condition is true. Fails if the process ends first. */
-    public void waitFor(final Callable<Boolean> condition) throws Exception {
-        final long startNs = System.nanoTime();
-        while (!condition.call()) {
-            final boolean isInTime = System.nanoTime() - startNs < TimeUnit.MINUTES.toNanos(2);
-            assertTrue(process.isAlive() && isInTime, out() + err());
-            Thread.sleep(10);
-        }
+    @Override
+    public boolean isAlive() {
+        return process.isAlive();
     }
 
     /** Sends a signal, which has no effect if the process has ended. */
@@ -134,13 +130,14 @@ public final class Forked implements AutoCloseable {
                 .waitFor();
     }
 
-    /** Interrupts a command that serves, and waits for its end. */
+    @Override
     public void interrupt() throws Exception {
         signal("INT");
         outcome();
         assertEquals(0, driverDirectories(), "shared memory remains");
     }
 
+    @Override
     public CommandRun outcome() throws Exception {
         assertTrue(process.waitFor(2, TimeUnit.MINUTES), () -> "still running: " + process.info());
         final String errors = err().lines()
@@ -155,17 +152,20 @@ public final class Forked implements AutoCloseable {
      * memory is small.
      */
     public long driverDirectories() throws IOException {
-        long count = 0;
+        return driverDirectories(process.pid()).size();
+    }
+
+    static List<Path> driverDirectories(final long pid) throws IOException {
+        final List<Path> found = new ArrayList<>();
         for (final Path base : List.of(Path.of("/dev/shm"), Path.of(System.getProperty("java.io.tmpdir")))) {
             if (Files.isDirectory(base)) {
                 try (Stream<Path> entries = Files.list(base)) {
-                    count += entries.filter(entry ->
-                                    entry.getFileName().toString().startsWith("venation-" + process.pid() + "-"))
-                            .count();
+                    entries.filter(entry -> entry.getFileName().toString().startsWith("venation-" + pid + "-"))
+                            .forEach(found::add);
                 }
             }
         }
-        return count;
+        return found;
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.ServiceLoader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import picocli.CommandLine.Command;
 
 /** Tests that the help of each command has exit codes and valid examples, and that its lines fit a terminal. */
 @Timeout(600)
+@Tag("slow")
 class HelpTest {
     private static final int WIDTH = 80;
 

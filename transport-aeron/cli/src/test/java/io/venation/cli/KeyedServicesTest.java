@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,7 +51,7 @@ final class KeyedServicesTest {
         final String file = Files.writeString(folder.resolve("file"), "text").toString();
         final CommandRun stored = CommandRun.of("store", "put", file, "--store", path("store"));
         assertEquals(0, stored.exitCode(), stored::toString);
-        try (Forked serve = server.start("store", "serve", "--store", path("store"), "--listen", address)) {
+        try (Threaded serve = server.serve("store", "serve", "--store", path("store"), "--listen", address)) {
             serve.waitFor(() -> serve.err().contains(" to 2 trusted nodes until interrupted"));
             final CommandRun synced = client.run("snapshot", "sync", "site-a", path("copy"));
             assertEquals(0, synced.exitCode(), synced::toString);
@@ -78,9 +79,11 @@ final class KeyedServicesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepAStreamIfKeysChangeAndIfTheSourceIsKilled() throws Exception {
-        try (Forked sink = client.start("link", "sink", "site-a", path("copy"))) {
-            try (Forked source = source()) {
+        try (Threaded sink = client.serve("link", "sink", "site-a", path("copy"))) {
+            try (Forked source = server.start("link", "source", path("orders"), "--listen", address)) {
+                source.waitFor(() -> source.err().contains(" to 2 trusted nodes until interrupted"));
                 write("first");
                 final CommandRun status = CommandRun.of("link", "status", path("orders"));
                 assertTrue(status.out().matches("(?s).*\nsite-b +streaming .*"), status::toString);
@@ -91,7 +94,7 @@ final class KeyedServicesTest {
                 assertEquals(1, sink.err().split("connected to", -1).length - 1, "still the same session");
                 source.process().destroyForcibly().waitFor();
             }
-            try (Forked source = source()) {
+            try (Threaded source = source()) {
                 write("third");
                 assertEquals(
                         "firstsecondthird",
@@ -118,9 +121,10 @@ final class KeyedServicesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldProveAtBothSitesWhatBothHaveOnDisk() throws Exception {
-        try (Forked sink = client.start("link", "sink", "site-a", path("copy"));
-                Forked source = source()) {
+        try (Threaded sink = client.serve("link", "sink", "site-a", path("copy"));
+                Threaded source = source()) {
             write("first");
             source.waitFor(() -> isProven("orders"));
             sink.waitFor(() -> isProven("copy"));
@@ -131,10 +135,11 @@ final class KeyedServicesTest {
 
     /** As if the disk of the source was full. */
     @Test
+    @Tag("slow")
     void shouldCopyAStreamWhoseSignaturesCannotBeWritten() throws Exception {
-        try (Forked source = source()) {
+        try (Threaded source = source()) {
             Files.createDirectory(SegmentFiles.headsPath(folder.resolve("orders"), 0));
-            try (Forked sink = client.start("link", "sink", "site-a", path("copy"))) {
+            try (Threaded sink = client.serve("link", "sink", "site-a", path("copy"))) {
                 write("first");
                 sink.waitFor(() -> CommandRun.of("link", "prove", path("copy"), "0", "--json")
                                 .exitCode()
@@ -148,15 +153,16 @@ final class KeyedServicesTest {
         }
     }
 
-    private Forked source() throws Exception {
-        final Forked source = server.start("link", "source", path("orders"), "--listen", address);
+    private Threaded source() throws Exception {
+        final Threaded source = server.serve("link", "source", path("orders"), "--listen", address);
         source.waitFor(() -> source.err().contains(" to 2 trusted nodes until interrupted"));
         return source;
     }
 
     @Test
+    @Tag("slow")
     void shouldShowHowManyDatagramsWereRefused() throws Exception {
-        try (Forked source = source();
+        try (Threaded source = source();
                 DatagramSocket stranger = new DatagramSocket()) {
             source.waitFor(() -> {
                 stranger.send(new DatagramPacket(new byte[100], 100, InetAddress.getLoopbackAddress(), port));
@@ -169,9 +175,10 @@ final class KeyedServicesTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldCopyAStreamOnlyToNodesThatMayReadIt() throws Exception {
-        try (Forked source = source()) {
-            try (Forked sink = guest.start("link", "sink", "site-a:" + port, path("other"))) {
+        try (Threaded source = source()) {
+            try (Threaded sink = guest.serve("link", "sink", "site-a:" + port, path("other"))) {
                 sink.waitFor(() -> sink.err().contains("not allowed"));
                 final String remedy = "venation keys trust guest " + guest.id() + " --allow read:orders";
                 source.waitFor(() -> source.err().contains(remedy));

@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,6 +118,7 @@ final class PublishedSystemsTest {
     /** A {@code try} command starts processes and takes long, so only {@code .ci/run} runs it. */
     @ParameterizedTest
     @MethodSource("commands")
+    @Tag("slow")
     void shouldRunEachCommand(final String command) throws IOException {
         if (command.startsWith("try ")) {
             final String script = Files.readString(ROOT.resolve(".ci/run"));

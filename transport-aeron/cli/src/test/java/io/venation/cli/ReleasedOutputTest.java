@@ -73,7 +73,7 @@ final class ReleasedOutputTest {
     @Test
     void shouldKeepTheFieldsOfTransfers() throws Exception {
         final String address = FreePort.findAddress();
-        try (Forked receiver = start("receive --json --into @inbox --listen " + address)) {
+        try (Threaded receiver = start("receive --json --into @inbox --listen " + address)) {
             json("send", "@docs --to " + address);
             receiver.waitFor(() -> receiver.out().endsWith("\n"));
             addLines("receive", receiver.out());
@@ -95,8 +95,8 @@ final class ReleasedOutputTest {
                 JSON.std.mapFrom(run("keys --json --keys @sink-keys")).get("node");
         run("keys trust sink " + sinkId + " --allow read:orders --keys @source-keys");
         run("keys trust source " + sourceId + " --at " + address + " --keys @sink-keys");
-        try (Forked source = start("link source @orders --keys @source-keys --listen " + address);
-                Forked sink = start("link sink source @copy --keys @sink-keys")) {
+        try (Threaded source = start("link source @orders --keys @source-keys --listen " + address);
+                Threaded sink = start("link sink source @copy --keys @sink-keys")) {
             json("link write", "@orders --acknowledge replicated=1");
             json("link read", "@orders");
             json("link status", "@orders");
@@ -118,7 +118,7 @@ final class ReleasedOutputTest {
         final String address = "127.0.0.1:" + FreePort.find(5);
         final String at = "--dir @node --at " + address;
         final String store = "--dir @node --store " + address;
-        try (Forked node = start("node start --json --store --dir @node --listen " + address)) {
+        try (Threaded node = start("node start --json --store --dir @node --listen " + address)) {
             json("ledger put", "colour green " + at);
             json("ledger get", "colour --proof @value " + at);
             json("inspect @value", "");
@@ -171,15 +171,8 @@ final class ReleasedOutputTest {
                 .toArray(String[]::new);
     }
 
-    private Forked start(final String line) throws Exception {
-        final Forked server = Forked.start(List.of(), Map.of(), words(line));
-        try {
-            server.waitFor(() -> server.err().matches("(?s).*Page: http://\\S+/.*"));
-            return server;
-        } catch (final Exception | AssertionError e) {
-            server.close();
-            throw e;
-        }
+    private Threaded start(final String line) throws Exception {
+        return Threaded.start(words(line));
     }
 
     private String run(final String line) {
@@ -193,12 +186,12 @@ final class ReleasedOutputTest {
         return addLines(command, run(command + " --json " + arguments));
     }
 
-    private static int pagePort(final Forked server) throws IOException {
+    private static int pagePort(final Threaded server) throws IOException {
         return Integer.parseInt(server.err().replaceFirst("(?s).*Page: http://[^:]+:(\\d+)/.*", "$1"));
     }
 
     /** Requests {@code HOST/PATH} from the page of a server, adds the status and the media type, and returns the body. */
-    private String get(final Forked server, final String route, final String root) throws IOException {
+    private String get(final Threaded server, final String route, final String root) throws IOException {
         final int port = pagePort(server);
         final String label = root.isEmpty() ? "" : Gateway.label(Digest.parse(root));
         final String[] url =

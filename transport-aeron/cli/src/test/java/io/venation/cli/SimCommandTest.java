@@ -12,6 +12,7 @@ import io.venation.sim.World;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SimCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"bank", "cut", "ledger", "nodes"})
+    @Tag("slow")
     void shouldRunNewSeeds(final String scenario) {
         final CommandRun run = CommandRun.of("sim", scenario, "--seeds", "3");
         assertEquals(0, run.exitCode(), run::toString);

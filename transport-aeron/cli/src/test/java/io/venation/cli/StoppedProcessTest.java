@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * stopped at the same time, because only the stop has a fixed duration. Their streams are paced, as between machines.
  */
 @Timeout(240)
+@Tag("slow")
 final class StoppedProcessTest {
     private static final long STOPPED_MS = TimeUnit.SECONDS.toMillis(15);
 

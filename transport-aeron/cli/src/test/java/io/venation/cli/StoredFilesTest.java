@@ -121,14 +121,13 @@ final class StoredFilesTest {
         CommandFolder.outputOf(CommandRun.withInput("three\n".getBytes(UTF_8), folder.words("link write ./orders")));
         final String address = FreePort.findAddress();
 
-        try (Forked source = new TestNode(path.resolve("source-keys"))
-                        .start(folder.words("link source ./orders --page 0 --listen " + address));
-                Forked sink = new TestNode(path.resolve("sink-keys"))
-                        .start(folder.words("link sink " + address + " ./sink --page 0"))) {
+        try (Threaded source = new TestNode(path.resolve("source-keys"))
+                        .serve(folder.words("link source ./orders --page 0 --listen " + address));
+                Threaded sink = new TestNode(path.resolve("sink-keys"))
+                        .serve(folder.words("link sink " + address + " ./sink --page 0"))) {
             folder.await("link read ./sink", "one\ntwo\nthree\n"::equals);
-            for (final Forked site : List.of(sink, source)) {
-                site.signal("TERM");
-                site.outcome();
+            for (final Threaded site : List.of(sink, source)) {
+                site.interrupt();
             }
         }
     }

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,7 @@ final class StoredNetworkTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReadAndExtendTheLedgersAndTheStore() throws Exception {
         for (final String name : NAMES) {
             launch(name, NodeContext::store);

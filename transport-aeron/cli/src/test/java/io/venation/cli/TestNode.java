@@ -44,6 +44,11 @@ public record TestNode(Path directory) {
         return Forked.start(List.of(), Map.of(), with(words));
     }
 
+    /** Starts a server in this JVM, and waits until it serves. */
+    public Threaded serve(final String... words) throws Exception {
+        return Threaded.start(with(words));
+    }
+
     /** Returns the words of a command that uses the keys of this node. */
     public String[] with(final String... words) {
         return Stream.concat(Stream.of(words), Stream.of("--keys", directory.toString()))

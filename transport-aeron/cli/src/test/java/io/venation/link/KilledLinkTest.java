@@ -3,6 +3,7 @@ package io.venation.link;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.venation.aeron.FreePort;
 import io.venation.aeron.LineOptions;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills the writer, the source and the sink of a stream while it is used. Each acknowledged frame must be at both sites,
  * once and in order. {@code -Dvenation.link.kills=450} kills each of the three 150 times instead of once or twice.
  */
+@Tag("slow")
 final class KilledLinkTest {
     private static final int KILL_COUNT = Integer.getInteger("venation.link.kills", 4);
     private static final long SEED = Long.getLong("venation.link.seed", 13);
@@ -114,7 +117,9 @@ final class KilledLinkTest {
         final long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         while (durable(copy) < end) {
             for (int i = 1; i < processes.length; i++) {
-                assertTrue(processes[i].isAlive() && System.nanoTime() < deadlineNs, logs());
+                if (!processes[i].isAlive() || System.nanoTime() >= deadlineNs) {
+                    fail(logs());
+                }
             }
             Thread.sleep(5);
         }

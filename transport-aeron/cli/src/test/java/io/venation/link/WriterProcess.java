@@ -17,6 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class WriterProcess {
     private static final long PAUSE_NS = 100_000;
+    private static final long WAIT_MS = 20;
     private static final int LEAD = 4_096;
 
     private WriterProcess() {}
@@ -49,6 +50,9 @@ final class WriterProcess {
                     }
                 } else {
                     limit = KilledLinkTest.durable(copy) + LEAD;
+                    if (next >= limit) {
+                        Thread.sleep(WAIT_MS); // each look at the copy maps a file
+                    }
                 }
                 final long acknowledged = writer.acknowledged();
                 if (acknowledged != noted) {

@@ -79,13 +79,13 @@ public final class Signals {
      * Waits on the main thread.
      *
      * @param durationNs maximum time in nanoseconds.
-     * @return false if the process is ending.
+     * @return false if the process is ending, or if a test has interrupted the thread to end only this command.
      */
     public static boolean pause(final long durationNs) {
         if (!isRequested) {
             LockSupport.parkNanos(durationNs);
         }
-        return !isRequested;
+        return !isRequested && !Thread.interrupted();
     }
 
     /** Whether the process is ending. */

@@ -31,12 +31,14 @@ import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Watches a receiver, a served store, a link and a node through their pages, {@code top}, and Prometheus. */
 @Timeout(300)
+@Tag("slow")
 final class MonitoringTest {
     private static final Path ROOT = Path.of(System.getProperty("venation.root"));
     private static final Path RULES = ROOT.resolve("tuning/monitoring/alerts.yml");
@@ -79,6 +81,11 @@ final class MonitoringTest {
         run("", "store", "put", file + "", "--store", path("store"));
         nodeAddress = "127.0.0.1:" + FreePort.find(5);
         start("node", "node", "start", "--store", "--dir", path("node"), "--listen", nodeAddress);
+        start("receive", "receive", "--listen", receiver, "--into", path("inbox"), "--metrics", metricsAddress);
+        start("serve", "store", "serve", "--listen", served, "--store", path("store"));
+        start("source", "link", "source", path("a"), "--listen", source);
+        awaitStarts();
+        start("sink", "link", "sink", source, path("b"), "--name", SINK);
         final String invitation =
                 run("", "node", "invite", "--dir", path("node")).strip();
         start(
@@ -92,10 +99,7 @@ final class MonitoringTest {
                 "127.0.0.1:" + FreePort.find(5),
                 "--join",
                 invitation);
-        start("receive", "receive", "--listen", receiver, "--into", path("inbox"), "--metrics", metricsAddress);
-        start("serve", "store", "serve", "--listen", served, "--store", path("store"));
-        start("source", "link", "source", path("a"), "--listen", source);
-        start("sink", "link", "sink", source, path("b"), "--name", SINK);
+        awaitStarts();
         run("", "send", file + "", "--to", receiver);
         run("", "snapshot", "sync", served, path("replica"));
         run("order 1\n", "link", "write", path("a"), "--acknowledge", "replicated=1");
@@ -122,9 +126,13 @@ final class MonitoringTest {
     private static void start(final String name, final String... words) throws Exception {
         final Map<String, String> environment =
                 words[0].equals("link") ? Map.of("JAVA_TOOL_OPTIONS", "-Dvenation.line.loopback=true") : Map.of();
-        final Forked server = Forked.start(List.of(), environment, words);
-        SERVERS.put(name, server);
-        server.waitFor(() -> server.err().contains("/\n"));
+        SERVERS.put(name, Forked.start(List.of(), environment, words));
+    }
+
+    private static void awaitStarts() throws Exception {
+        for (final Forked server : SERVERS.values()) {
+            server.waitFor(() -> server.err().contains("/\n"));
+        }
     }
 
     private static String run(final String input, final String... words) {

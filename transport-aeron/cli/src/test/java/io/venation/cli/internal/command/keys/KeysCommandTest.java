@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -139,6 +140,7 @@ class KeysCommandTest {
 
     @EnabledOnOs(OS.LINUX)
     @Test
+    @Tag("slow")
     void shouldAskForAPasswordOnATerminal() throws Exception {
         final String id = id("b");
         try (Forked forked = Forked.start(

@@ -9,6 +9,8 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
 import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
+import io.venation.cli.Polling;
+import io.venation.cli.Threaded;
 import io.venation.cli.internal.text.NodeStatusText;
 import io.venation.host.Invitation;
 import io.venation.host.NodeContext;
@@ -20,7 +22,6 @@ import io.venation.ledger.OrderedMap;
 import io.venation.ledger.Outcome;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
-import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -37,6 +38,7 @@ import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.OS;
@@ -175,9 +177,7 @@ final class LedgerCommandTest {
         final String result = output(ledger("a", "put", "size", "small", "--provisional"));
         assertTrue(result.matches("provisional, known to [12] of 2 nodes\n"), result);
         assertTrue(output(ledger("a", "get", "size")).matches("small(  provisional)?\n"));
-        while (!ledger("b", "get", "size", "--latest").out().equals("small\n")) {
-            Thread.sleep(5);
-        }
+        Polling.until(() -> ledger("b", "get", "size", "--latest").out().equals("small\n"));
         assertEquals(
                 2,
                 ledger("a", "put", "size", "big", "--provisional", "--if", "small")
@@ -197,15 +197,12 @@ final class LedgerCommandTest {
     @Test
     void shouldLetStrangersKeepTheMap() throws Exception {
         final String[] addresses = new String[4];
-        VenationNode first = null;
+        final List<VenationNode> all = new ArrayList<>();
         for (int i = 0; i < addresses.length; i++) {
             addresses[i] = address();
-            final VenationNode node = launch("abcd".substring(i, i + 1), addresses[i], true);
-            first = i == 0 ? node : first;
+            all.add(launch("abcd".substring(i, i + 1), addresses[i], true));
         }
-        while (first.status().join().members().size() < addresses.length) {
-            Thread.sleep(5);
-        }
+        Polling.until(() -> all.getFirst().status().join().members().size() >= addresses.length);
         assertFails(
                 "if the members do not trust each other, there must be 4, 7, 10 or 13",
                 ledger("a", "members", addresses[0], addresses[1], addresses[2], "--trust", "nobody"));
@@ -242,12 +239,11 @@ final class LedgerCommandTest {
     }
 
     private void awaitProposal(final String node, final boolean isThere) throws Exception {
-        while (output(ledger(node, "members")).contains("proposed members: 127.0.0.1:") != isThere) {
-            Thread.sleep(50);
-        }
+        Polling.until(() -> output(ledger(node, "members")).contains("proposed members: 127.0.0.1:") == isThere);
     }
 
     @Test
+    @Tag("slow")
     void shouldPrintChanges() throws Exception {
         final String address = address();
         final VenationNode node = launch("a", address, true);
@@ -271,17 +267,22 @@ final class LedgerCommandTest {
         }
     }
 
-    private Forked start(final String name, final String... more) throws Exception {
+    private String[] words(final String name, final String... more) {
         final List<String> words = new ArrayList<>(
                 List.of("node", "start", "--ledger", "--dir", path(name) + "", "--listen", address(), "--page", "0"));
         words.addAll(List.of(more));
-        final Forked node = Forked.start(List.of(), Map.of(), words.toArray(String[]::new));
+        return words.toArray(String[]::new);
+    }
+
+    private Threaded start(final String name, final String... more) throws Exception {
+        final Threaded node = Threaded.start(words(name, more));
         nodes.add(node);
         return node;
     }
 
     /** Two of three members are lost with their directories. The last one, and a node that was no member, have the state. */
     @Test
+    @Tag("slow")
     void shouldContinueAfterTheLossOfAMajority() throws Exception {
         final String first = address();
         final String second = address();
@@ -292,16 +293,13 @@ final class LedgerCommandTest {
         launch("d", address(), true);
         output(ledger("a", "put", "colour", "green"));
         assertFails("the ledger works", ledger("a", "recover", "--yes"));
-        CommandRun change = ledger("a", "members", first, second, third);
-        while (change.err().contains("no node has this address")) { // a does not know all nodes yet
-            change = ledger("a", "members", first, second, third);
-        }
-        output(change);
+        // a does not know all nodes at once
+        output(Polling.until(
+                () -> ledger("a", "members", first, second, third),
+                run -> !run.err().contains("no node has this address")));
         output(ledger("d", "put", "shape", "round"));
         output(ledger("c", "get", "shape", "--latest"));
-        while (!ledger("d", "get", "shape").out().equals("round\n")) {
-            Thread.sleep(5);
-        }
+        Polling.until(() -> ledger("d", "get", "shape").out().equals("round\n"));
         nodes.removeAll(List.of(a, b));
         a.close();
         b.close();
@@ -309,11 +307,10 @@ final class LedgerCommandTest {
         IoUtil.delete(path("b").toFile(), false);
         assertEquals("colour  green\nshape  round\n", output(ledger("d", "scan", "")), "d has a copy");
 
-        CommandRun refusal = ledger("d", "recover");
-        while (refusal.err().contains(first)
-                || refusal.err().contains(second)) { // d notices their end after some seconds
-            refusal = ledger("d", "recover");
-        }
+        // d notices their end after some seconds
+        final CommandRun refusal = Polling.until(
+                () -> ledger("d", "recover"),
+                run -> !run.err().contains(first) && !run.err().contains(second));
         assertFails("Run this command on the machine of " + third + ": venation ledger recover", refusal);
         final CommandRun plan = ledger("c", "recover", third);
         assertFails("nothing was changed", plan);
@@ -354,9 +351,9 @@ final class LedgerCommandTest {
 
     /** Without {@code --members manual}, the founder looks for better members once a second. It would choose all three nodes during the reads. */
     @Test
+    @Tag("slow")
     void shouldKeepItsMembersIfTheUserChoosesThem() throws Exception {
-        final Forked founder = start("a", "--members", "manual");
-        founder.waitFor(() -> founder.err().contains(" runs at "));
+        final Threaded founder = start("a", "--members", "manual");
         final VenationNode second = launch("b", address(), true);
         launch("c", address(), true);
         output(ledger("b", "put", "colour", "green"));
@@ -372,11 +369,13 @@ final class LedgerCommandTest {
 
     /** The nodes choose the members without help. */
     @Test
+    @Tag("slow")
     void shouldSurviveTheEndOfTheFounder() throws Exception {
-        final Forked founder = start("a");
+        final Forked founder = Forked.start(List.of(), Map.of(), words("a"));
+        nodes.add(founder);
         founder.waitFor(() -> founder.err().contains(" runs at "));
         final String line = invite("a");
-        final Forked second = start("b", "--join", line);
+        final Threaded second = start("b", "--join", line);
         start("c", "--join", line);
         output(ledger("a", "put", "colour", "green"));
         second.waitFor(() -> memberCount("b") == 3);
@@ -404,6 +403,7 @@ final class LedgerCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReadThePasswordOnce() throws Exception {
         launch("a", address(), true);
         new KeyDirectory(NodeDirectory.keysIn(path("a")), new char[0]).changePassword("open sesame".toCharArray());
@@ -421,6 +421,7 @@ final class LedgerCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRecoverMembersThatTrustNobody() throws Exception {
         final List<VenationNode> all = new ArrayList<>();
         for (final String name : List.of("a", "b", "c", "d", "e", "f")) {
@@ -430,12 +431,12 @@ final class LedgerCommandTest {
         all.getFirst()
                 .ledger()
                 .replaceMembers(all.subList(0, 4).stream().map(VenationNode::id).toList(), Epoch.Trust.NOBODY);
-        Turns.until(() -> all.stream().allMatch(node -> node.ledger().epoch().trust() == Epoch.Trust.NOBODY));
+        Polling.until(() -> all.stream().allMatch(node -> node.ledger().epoch().trust() == Epoch.Trust.NOBODY));
         output(ledger("c", "put", "colour", "green"));
         assertEquals("green\n", output(ledger("d", "get", "colour", "--latest")));
         assertFails("the ledger works", ledger("c", "recover", "--yes"));
         inspectReceipt(all);
-        Turns.until(() -> all.get(2).ledger().hasLatestState()
+        Polling.until(() -> all.get(2).ledger().hasLatestState()
                 && all.get(2).ledger().state().equals(all.get(3).ledger().state()));
         all.get(0).close();
         all.get(1).close();

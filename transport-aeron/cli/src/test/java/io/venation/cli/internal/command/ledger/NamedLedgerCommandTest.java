@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.FreePort;
 import io.venation.cli.CommandRun;
+import io.venation.cli.Polling;
 import io.venation.cli.internal.option.RunningNodeOption;
 import io.venation.cli.internal.text.NodeStatusText;
 import io.venation.host.NodeContext;
@@ -37,6 +38,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,6 +105,7 @@ final class NamedLedgerCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldKeepSeparateMapsOnTheSameNodes() throws Exception {
         final VenationNode a = launch("a");
         final VenationNode b = launch("b");
@@ -135,6 +138,7 @@ final class NamedLedgerCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldMarkProvisionalValuesUntilAMajorityReturns() throws Exception {
         final VenationNode a = launch("a");
         final VenationNode b = launch("b");
@@ -154,9 +158,7 @@ final class NamedLedgerCommandTest {
         // The client has never reached paris, so it has sent no COMMIT.
         assertEquals(TransactionOutcome.Kind.UNAVAILABLE, outcome.get().kind());
         launch("b", b.address());
-        while (!ledger("a", "scan s --ledger paris").out().equals("size  small\n")) {
-            Thread.sleep(20);
-        }
+        Polling.until(() -> ledger("a", "scan s --ledger paris").out().equals("size  small\n"));
         assertEquals("size  small\n", output("b", "scan s --latest --ledger paris"));
     }
 
@@ -165,6 +167,7 @@ final class NamedLedgerCommandTest {
      * and must elect a leader without it.
      */
     @Test
+    @Tag("slow")
     void shouldLetAMemberCatchUp() throws Exception {
         final VenationNode a = launch("a");
         VenationNode b = launch("b");
@@ -256,6 +259,7 @@ final class NamedLedgerCommandTest {
 
     /** Paris decides, so tokyo must accept the receipts of its members before and after they begin to distrust each other. */
     @Test
+    @Tag("slow")
     void shouldContinueIfALedgerMovesToConsensus() throws Exception {
         final VenationNode a = launch("a");
         final StringBuilder all = new StringBuilder(a.address());
@@ -318,6 +322,7 @@ final class NamedLedgerCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReportWhyATransactionWaits() throws Exception {
         final VenationNode node = launch("a");
         node.createLedger("paris", List.of(node.id()), Epoch.Trust.MEMBERS);

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * which loses all of them while it does not forward. Only root can run this test. {@code -Dvenation.link.cuts=100} makes
  * 100 cuts of up to 30 s instead of a few short ones.
  */
+@Tag("slow")
 final class CutLineTest {
     private static final int CUT_COUNT = Integer.getInteger("venation.link.cuts", 3);
     private static final long SEED = Long.getLong("venation.link.seed", 13);

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
 import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
+import io.venation.cli.Threaded;
 import io.venation.cli.internal.text.StatusJson;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.Kernels;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Random;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.SystemEpochClock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -246,6 +248,7 @@ final class LinkCommandTest {
 
     /** The source has left out frames itself. The sink has no {@code --name}. */
     @Test
+    @Tag("slow")
     void shouldContinueAfterMissingFramesWithRestart() throws Exception {
         final String address = FreePort.findAddress();
         assertEquals(0, linkWithInput(bytes(20), "write", journal()).exitCode());
@@ -254,8 +257,9 @@ final class LinkCommandTest {
             journal.restart(FrameJournal.SEGMENT_FRAMES, SegmentHeader.NO_HEAD);
         }
         assertEquals(0, linkWithInput(bytes(20), "write", journal()).exitCode());
-        try (Forked source = start("source", journal(), "--listen", address);
-                Forked sink = start("sink", address, folder.resolve("copy").toString(), "--restart")) {
+        try (Threaded source = Threaded.start("link", "source", journal(), "--listen", address);
+                Threaded sink = Threaded.start(
+                        "link", "sink", address, folder.resolve("copy").toString(), "--restart")) {
             final String row = "(?s).*\n\\Q" + InetAddress.getLocalHost().getHostName() + "\\E +streaming +4,097 .*";
             sink.waitFor(() -> link("status", journal()).out().matches(row));
             assertTrue(sink.err().contains("the frames from 1 to 4095 are missing here"), sink.err());
@@ -266,6 +270,7 @@ final class LinkCommandTest {
 
     /** A line must arrive although it does not fill a frame. */
     @Test
+    @Tag("slow")
     void shouldSendLinesToAnotherSiteAsTheyCome() throws Exception {
         final String address = FreePort.findAddress();
         final String copy = folder.resolve("copy").toString();
@@ -308,13 +313,14 @@ final class LinkCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldEndIfTheSourceHasAnotherHistory() throws Exception {
         final String address = FreePort.findAddress();
         final String other = folder.resolve("other").toString();
         assertEquals(0, linkWithInput(bytes(10), "write", journal()).exitCode());
         assertEquals(0, linkWithInput(bytes(20), "write", other).exitCode());
-        try (Forked source = start("source", journal(), "--listen", address);
-                Forked sink = start("sink", address, other, "--name", "site-b")) {
+        try (Threaded source = Threaded.start("link", "source", journal(), "--listen", address);
+                Threaded sink = Threaded.start("link", "sink", address, other, "--name", "site-b")) {
             final CommandRun outcome = sink.outcome();
             assertEquals(1, outcome.exitCode(), outcome::toString);
             assertTrue(outcome.err().contains("has another history"), outcome::toString);
@@ -331,6 +337,7 @@ final class LinkCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotWriteToADeletedJournal() throws Exception {
         try (Forked write = start("write", journal())) {
             final OutputStream input = write.process().getOutputStream();
@@ -345,6 +352,7 @@ final class LinkCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotFollowADeletedJournal() throws Exception {
         assertEquals(0, linkWithInput(bytes(20), "write", journal()).exitCode());
         try (Forked read = start("read", journal(), "--follow")) {
@@ -362,6 +370,7 @@ final class LinkCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldStartASinkWhoseHostNameDoesNotResolve() throws Exception {
         final Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost\n");
         final Map<String, String> environment = Map.of("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + hosts);

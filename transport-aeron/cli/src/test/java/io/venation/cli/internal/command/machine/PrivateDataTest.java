@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +100,7 @@ final class PrivateDataTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldCreatePrivateFilesInTheDirectoryOfAnotherUser() throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")));
         shell("mkdir -m 777 \"$DIR\"; chown 1234 \"$DIR\"");

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
 import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
+import io.venation.cli.RunningCommand;
+import io.venation.cli.Threaded;
 import io.venation.cli.VenationMain;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,11 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs two nodes as processes, and controls them. */
+/** Runs two nodes, and controls them. */
 @Timeout(180)
 final class NodeCommandTest {
     @TempDir
@@ -31,8 +34,8 @@ final class NodeCommandTest {
 
     private final String addressA = "127.0.0.1:" + FreePort.find();
     private final String addressB = "127.0.0.1:" + FreePort.find();
-    private Forked a;
-    private Forked b;
+    private RunningCommand a;
+    private RunningCommand b;
 
     @AfterEach
     void close() throws IOException {
@@ -54,11 +57,19 @@ final class NodeCommandTest {
         return CommandRun.of(words.toArray(String[]::new));
     }
 
-    private Forked start(final String name, final String address, final String... more) throws Exception {
+    private String[] words(final String name, final String address, final String... more) {
         final List<String> words = new ArrayList<>(
                 List.of("node", "start", "--dir", path(name), "--listen", address, "--page", "0", "--json"));
         words.addAll(List.of(more));
-        final Forked process = Forked.start(List.of(), Map.of(), words.toArray(String[]::new));
+        return words.toArray(String[]::new);
+    }
+
+    private Threaded start(final String name, final String address, final String... more) throws Exception {
+        return Threaded.start(words(name, address, more));
+    }
+
+    private Forked fork(final String name, final String address, final String... more) throws Exception {
+        final Forked process = Forked.start(List.of(), Map.of(), words(name, address, more));
         process.waitFor(() -> process.err().contains(" runs at " + address));
         return process;
     }
@@ -93,7 +104,7 @@ final class NodeCommandTest {
         final CommandRun told = node("tell", "b", "a text", "--at-least", "2", "--proof", proof.toString());
         assertEquals(0, told.exitCode(), told::toString);
         assertTrue(told.out().startsWith("delivered to 2 of 2 nodes in "), told::toString);
-        for (final Forked process : List.of(a, b)) {
+        for (final RunningCommand process : List.of(a, b)) {
             process.waitFor(() -> process.out().endsWith("\n")); // another thread prints the line
             assertEquals("a text", JSON.std.mapFrom(process.out()).get("text"));
         }
@@ -122,8 +133,10 @@ final class NodeCommandTest {
 
     /** A pipe holds 64 KiB. */
     @Test
+    @Tag("slow")
     void shouldContinueIfNothingReadsItsOutput() throws Exception {
-        final List<String> command = new ArrayList<>(Forked.java(VenationMain.class.getName()));
+        final List<String> command =
+                new ArrayList<>(Forked.java("-XX:TieredStopAtLevel=1", VenationMain.class.getName()));
         command.addAll(List.of("node", "start", "--dir", path("a"), "--listen", addressA, "--page", "0"));
         final Path errors = folder.resolve("errors");
         final Process process =
@@ -163,10 +176,11 @@ final class NodeCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseWrongStarts() throws Exception {
         assertFails("no node has run here. Start one: venation node start", node("invite", "a"));
         assertFails("no node has run here. Start one: venation node start", node("status", "a"));
-        a = start("a", addressA);
+        a = fork("a", addressA);
         final String line = node("invite", "a").out().strip();
         final String wrong = line.substring(0, line.length() - 1) + (line.endsWith("0") ? "1" : "0");
         assertFails("the join line is wrong or too old", node("start", "b", "--join", wrong, "--page", "0"));
@@ -177,11 +191,12 @@ final class NodeCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRememberTheNetwork() throws Exception {
         startBoth();
         b.interrupt();
         b.close();
-        b = start("b", addressB);
+        b = fork("b", addressB);
         b.waitFor(() -> aliveCount("a") == 2 && aliveCount("b") == 2);
         final CommandRun joined =
                 node("start", "b", "--join", node("invite", "a").out().strip(), "--page", "0");
@@ -189,9 +204,11 @@ final class NodeCommandTest {
         final byte[] told = node("tell", "a", "text", "--json").outBytes();
         assertEquals(
                 2, JSON.std.mapFrom(new String(told, StandardCharsets.UTF_8)).get("delivered"));
+        b.interrupt();
     }
 
     @Test
+    @Tag("slow")
     void shouldRemoveANode() throws Exception {
         startBoth();
         assertFails("no node has this address or id", node("remove", "a", "127.0.0.1:1"));
@@ -211,12 +228,13 @@ final class NodeCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldStopACopyOfANode() throws Exception {
         startBoth();
         copy(folder.resolve("b"), folder.resolve("copy"));
         final String address = "127.0.0.1:" + FreePort.find();
         for (int i = 0; i < 2; i++) { // a service manager starts it again
-            try (Forked copy = start("copy", address)) {
+            try (Threaded copy = start("copy", address)) {
                 final CommandRun ended = copy.outcome();
                 assertEquals(1, ended.exitCode(), ended::toString);
                 assertTrue(
@@ -248,7 +266,7 @@ final class NodeCommandTest {
         a = start("a", address, "--ledger", "--public");
         a.waitFor(() -> a.err().contains("anyone can join as a guest: venation node start --join " + address + "/"));
         final String line = a.err().substring(a.err().indexOf("--join ") + 7).strip();
-        b = start("b", addressB, "--join", line);
+        b = fork("b", addressB, "--join", line);
         b.waitFor(() -> node("status", "b")
                 .out()
                 .matches("(?s).*public network: (works to be a )?guest of " + address
@@ -260,6 +278,7 @@ final class NodeCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldJoinAgainWithANewKey() throws Exception {
         startBoth();
         b.interrupt();

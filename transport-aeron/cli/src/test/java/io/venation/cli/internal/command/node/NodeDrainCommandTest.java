@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
 import io.venation.cli.CommandRun;
+import io.venation.cli.Polling;
 import io.venation.cli.internal.text.NodeStatusText;
 import io.venation.host.Invitation;
 import io.venation.host.NodeContext;
@@ -21,12 +22,14 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Drains a node of a network, which runs in this process. */
 @Timeout(180)
+@Tag("slow")
 final class NodeDrainCommandTest {
     private static final int PORT_COUNT = 5;
 
@@ -91,9 +94,7 @@ final class NodeDrainCommandTest {
         final CommandRun put =
                 run("store", "put", file.toString(), "--store", nodes.getFirst().address());
         assertEquals(0, put.exitCode(), put::toString);
-        while (shardCount(drained) < 48 || shardCount(nodes.get(2)) < 48) {
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
+        Polling.until(() -> shardCount(drained) >= 48 && shardCount(nodes.get(2)) >= 48);
         final CommandRun refused = run("node", "drain", drained.address());
         assertEquals(1, refused.exitCode(), refused::toString);
         assertTrue(
@@ -103,23 +104,18 @@ final class NodeDrainCommandTest {
         assertEquals(48, shardCount(drained));
 
         launch();
-        CommandRun done = run("node", "drain", drained.address());
-        while (done.err().contains("only 2 run")) { // the first node does not know the new one yet
-            done = run("node", "drain", drained.address());
-        }
+        // the first node does not know the new one at once
+        final CommandRun done = Polling.until(
+                () -> run("node", "drain", drained.address()), run -> !run.err().contains("only 2 run"));
         assertEquals(0, done.exitCode(), done::toString);
         assertEquals(0, drained.status().join().stored().frameCount());
         assertEquals(0, shardCount(drained));
         assertEquals(48, shardCount(nodes.get(3)));
-        while (!run("node", "status").out().contains(drained.address() + " stores no frames any more")) {
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
+        Polling.until(() -> run("node", "status").out().contains(drained.address() + " stores no frames any more"));
 
         final CommandRun cancelled = run("node", "drain", drained.address(), "--cancel", "--json");
         assertEquals(0, cancelled.exitCode(), cancelled::toString);
         assertEquals(false, JSON.std.mapFrom(cancelled.out()).get("drained"));
-        while (shardCount(drained) == 0) {
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
+        Polling.until(() -> shardCount(drained) > 0);
     }
 }

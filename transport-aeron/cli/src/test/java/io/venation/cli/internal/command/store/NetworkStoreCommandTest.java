@@ -8,6 +8,8 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
 import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
+import io.venation.cli.Polling;
+import io.venation.cli.Threaded;
 import io.venation.cli.internal.text.StatusJson;
 import io.venation.host.DistributedCAM;
 import io.venation.host.UncheckedNames;
@@ -30,11 +32,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uses the store of a network with one node, which is a process. */
+/** Uses the store of a network with one node. */
 @Timeout(180)
 final class NetworkStoreCommandTest {
     private static final int PORT_COUNT = 5;
@@ -69,10 +72,8 @@ final class NetworkStoreCommandTest {
         assertEquals(1, run.err().lines().count(), run::toString);
     }
 
-    private Forked start() throws Exception {
-        final Forked node = Forked.start(
-                List.of(),
-                Map.of(),
+    private Threaded start() throws Exception {
+        final Threaded node = Threaded.start(
                 "node",
                 "start",
                 "--dir",
@@ -87,11 +88,12 @@ final class NetworkStoreCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldUseANodeLikeADirectory() throws Exception {
         final Path source = Files.createDirectories(folder.resolve("source/inner"));
         Files.writeString(source.resolve("a.txt"), "text");
         Files.write(source.resolve("large"), new byte[100_000]);
-        try (Forked node = start()) {
+        try (Threaded node = start()) {
             final String root =
                     succeed("store", "put", path("source")).lines().toList().getLast();
             assertEquals(
@@ -234,11 +236,12 @@ final class NetworkStoreCommandTest {
 
     /** No other node has the frame. */
     @Test
+    @Tag("slow")
     void shouldNameAFileWithoutAnUndamagedCopy() throws Exception {
         final Path source = Files.createDirectories(folder.resolve("source"));
         Files.writeString(source.resolve("whole"), "text");
         Files.writeString(source.resolve("damaged"), "x".repeat(20_000));
-        try (Forked node = start()) {
+        try (Threaded node = start()) {
             succeed("snapshot", "create", "site", source.toString());
             assertEquals(
                     true, JSON.std.mapFrom(succeed("store", "verify", "--json")).get("ok"));
@@ -250,7 +253,7 @@ final class NetworkStoreCommandTest {
             segment.seek(new String(bytes, StandardCharsets.ISO_8859_1).indexOf("x".repeat(1_000)));
             segment.write('y');
         }
-        try (Forked _ = start()) {
+        try (Threaded _ = start()) {
             final CommandRun verified = run("node", "store", "verify");
             assertEquals(1, verified.exitCode(), verified::toString);
             assertTrue(verified.err().contains("snapshot site: damaged: damaged\n"), verified::toString);
@@ -288,7 +291,7 @@ final class NetworkStoreCommandTest {
     }
 
     /** The node and the user can both write, but have different keys. */
-    private void protectNames() throws IOException {
+    private void protectNames() throws Exception {
         succeed("snapshot", "create", "site", path("source"));
         final String belongs = "site belongs to node (" + id("node") + ")";
         assertFails(belongs, run("user", "snapshot", "create", "site", path("source/inner")));
@@ -304,9 +307,8 @@ final class NetworkStoreCommandTest {
         assertFails("site belongs to user (", run("node", "snapshot", "rm", "site"));
         final CommandRun removed = CommandRun.of("node", "remove", id("user"), "--dir", path("node"));
         assertEquals(0, removed.exitCode(), removed::toString);
-        while (run("node", "snapshot", "rm", "site").exitCode() != 0) {
-            Thread.onSpinWait(); // the ledger has not applied the removal of the user yet
-        }
+        // the ledger applies the removal of the user later
+        Polling.until(() -> run("node", "snapshot", "rm", "site").exitCode() == 0);
         assertEquals("", succeed("snapshot", "list"));
     }
 

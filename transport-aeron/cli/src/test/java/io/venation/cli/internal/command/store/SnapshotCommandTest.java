@@ -30,6 +30,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -290,6 +291,7 @@ class SnapshotCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReadBesideAWriterInAnotherProcess() throws Exception {
         final String address = create("first", tree.toString());
         final Path copy = work.resolve("copy");
@@ -321,6 +323,7 @@ class SnapshotCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFollowAWriterInAnotherProcess() throws Exception {
         final String first = create("first", tree.toString());
         final Path other = work.resolve("other");

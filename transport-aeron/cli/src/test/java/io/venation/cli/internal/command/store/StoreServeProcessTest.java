@@ -8,7 +8,9 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
 import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
+import io.venation.cli.Polling;
 import io.venation.cli.StoreFrames;
+import io.venation.cli.Threaded;
 import io.venation.transfer.TestTree;
 import io.venation.transfer.TreeComparison;
 import java.io.IOException;
@@ -23,9 +25,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,43 +36,25 @@ import org.junit.jupiter.api.io.TempDir;
 final class StoreServeProcessTest {
     private static final String MARK = "the bytes that will be damaged";
     private static final int LARGE = 60_000_000;
-
-    /** A tree and a store with its snapshot. The tests do not change them. */
-    @TempDir
-    private static Path shared;
-
-    private static String root;
+    /** Enough for two levels of nodes. */
+    private static final int MEDIUM = 4_000_000;
 
     @TempDir
     private Path folder;
 
-    private Path tree = shared.resolve("tree");
-    private Path store = shared.resolve("store");
+    private Path tree;
+    private Path store;
+    private String root;
     private final int port = FreePort.find();
 
-    @BeforeAll
-    static void fill() throws Exception {
-        final Path tree = shared.resolve("tree");
-        new TestTree(31).grow(tree);
-        Files.setAttribute(tree, "unix:mode", 0755);
-        Files.writeString(tree.resolve("small"), MARK);
-        new TestTree(32).fill(tree.resolve("large"), LARGE);
-        root = CommandRun.of(
-                        "snapshot", "create", "--store", shared.resolve("store").toString(), "one", tree.toString())
-                .out()
-                .lines()
-                .toList()
-                .getLast();
-    }
-
-    /** Gives the test its own tree and store, which it can change. */
-    private void copyShared() throws Exception {
-        final Process copy = new ProcessBuilder("cp", "-a", tree.toString(), store.toString(), folder.toString())
-                .inheritIO()
-                .start();
-        assertEquals(0, copy.waitFor());
+    /** Creates a tree that contains a file of this length, and a store with its snapshot. */
+    private void fill(final int length) throws IOException {
         tree = folder.resolve("tree");
         store = folder.resolve("store");
+        new TestTree(31).grow(tree);
+        Files.setAttribute(tree, "unix:mode", 0755);
+        new TestTree(32).fill(tree.resolve("large"), length);
+        root = create("one", MARK);
     }
 
     private String address() {
@@ -90,10 +73,8 @@ final class StoreServeProcessTest {
         return serve;
     }
 
-    private static void waitFor(final Callable<Boolean> condition) throws Exception {
-        while (!condition.call()) { // the timeout of the test ends the loop
-            Thread.sleep(1);
-        }
+    private Threaded serveHere(final Path directory) throws Exception {
+        return Threaded.start("store", "serve", "--store", directory.toString(), "--listen", address());
     }
 
     private static Map<String, Object> json(final CommandRun run) throws IOException {
@@ -120,7 +101,7 @@ final class StoreServeProcessTest {
 
     @Test
     void shouldGiveAReplicaAllThatARootStandsOn() throws Exception {
-        copyShared();
+        fill(LARGE);
         final Path target = folder.resolve("target");
         try (Forked serve = serve(store, "--json")) {
             final Map<String, Object> first = json(sync(target, root, "--json"));
@@ -146,7 +127,7 @@ final class StoreServeProcessTest {
             final Map<String, Object> change = json(sync(target, second, "--json"));
             assertEquals(3, change.get("frames_fetched"), "a file, a directory, the snapshot");
 
-            waitFor(() -> serve.out().lines().count() == 2);
+            Polling.until(() -> serve.out().lines().count() == 2);
             final Map<String, Object> served =
                     JSON.std.mapFrom(serve.out().lines().toList().getLast());
             final Map<String, Object> roots = json(sync(target, "--json"));
@@ -166,13 +147,13 @@ final class StoreServeProcessTest {
 
     /** Replies and frames arrive at one port. The second peer of the command uses it too. */
     @Test
+    @Tag("slow")
     void shouldReceiveAtTheChosenPort() throws Exception {
+        fill(MEDIUM);
         final String other = FreePort.findAddress();
         final String receivePort = String.valueOf(FreePort.find());
-        try (Forked serve = serve(store);
-                Forked again = Forked.start(
-                        List.of(), Map.of(), "store", "serve", "--store", store.toString(), "--listen", other)) {
-            again.waitFor(() -> again.err().contains("serving"));
+        try (Threaded serve = serveHere(store);
+                Threaded again = Threaded.start("store", "serve", "--store", store.toString(), "--listen", other)) {
             final Path target = folder.resolve("target");
             try (DatagramSocket _ = new DatagramSocket(Integer.parseInt(receivePort))) {
                 final CommandRun refused = sync(target, root, "--receive-port", receivePort);
@@ -180,7 +161,7 @@ final class StoreServeProcessTest {
             }
             final CommandRun synced = sync(target, root, "--from", other, "--receive-port", receivePort);
             assertEquals(0, synced.exitCode(), synced::toString);
-            assertTrue(serve.process().isAlive());
+            assertTrue(serve.isAlive() && again.isAlive());
         }
         assertEquals(2, sync(folder.resolve("none"), "--receive-port", "65536").exitCode());
     }
@@ -188,14 +169,19 @@ final class StoreServeProcessTest {
     private Forked syncUntilSomeFramesAreThere(final Path target) throws Exception {
         final Forked sync =
                 Forked.start(List.of(), Map.of(), "snapshot", "sync", address(), target.toString(), root, "--json");
-        waitFor(() -> StoreFrames.count(target) > 100 || !sync.process().isAlive());
+        Polling.until(() -> Files.exists(target) || !sync.isAlive());
+        while (StoreFrames.count(target) <= 100 && sync.isAlive()) {
+            Thread.sleep(1); // the copy could end during a longer pause
+        }
         return sync;
     }
 
     @Test
+    @Tag("slow")
     void shouldGoOnAfterAReplicaWasKilled() throws Exception {
+        fill(LARGE);
         final Path target = folder.resolve("target");
-        try (Forked serve = serve(store)) {
+        try (Threaded serve = serveHere(store)) {
             try (Forked sync = syncUntilSomeFramesAreThere(target)) {
                 sync.process().destroyForcibly().waitFor();
             }
@@ -205,12 +191,14 @@ final class StoreServeProcessTest {
             assertEquals(1, fields.get("roots_complete"));
             assertTrue((int) fields.get("frames_shared") > 100, fields.toString());
             assertRestores(target);
-            assertTrue(serve.process().isAlive());
+            assertTrue(serve.isAlive());
         }
     }
 
     @Test
+    @Tag("slow")
     void shouldGoOnAfterTheStoreWasKilled() throws Exception {
+        fill(LARGE);
         Path target;
         CommandRun outcome;
         int round = 0;
@@ -227,15 +215,16 @@ final class StoreServeProcessTest {
         assertEquals(1, outcome.err().lines().count(), outcome::toString);
         final long there = StoreFrames.count(target);
         assertTrue(there > 100, "there=" + there);
-        try (Forked serve = serve(store)) {
+        try (Threaded serve = serveHere(store)) {
             final Map<String, Object> rest = json(sync(target, root, "--json"));
             assertTrue((int) rest.get("frames_shared") >= there, rest.toString());
             assertRestores(target);
-            assertTrue(serve.process().isAlive());
+            assertTrue(serve.isAlive());
         }
     }
 
     @Test
+    @Tag("slow")
     void shouldStartAfterAWriterWasKilled() throws Exception {
         final Path small = folder.resolve("small");
         try (Forked put = Forked.start(List.of(), Map.of(), "store", "put", "--store", small.toString(), "-")) {
@@ -245,8 +234,8 @@ final class StoreServeProcessTest {
             put.process().toHandle().destroyForcibly();
             put.process().waitFor();
         }
-        try (Forked serve = serve(small)) {
-            assertTrue(serve.process().isAlive());
+        try (Threaded serve = serveHere(small)) {
+            assertTrue(serve.isAlive());
         }
     }
 
@@ -270,8 +259,9 @@ final class StoreServeProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFollowAServedStoreThatEndsAndStartsAgain() throws Exception {
-        copyShared();
+        fill(LARGE);
         final Path target = folder.resolve("target");
         try (Forked serve = serve(store)) {
             final Map<String, Object> first = lastLine(sync(target, root, "--follow", "--until-current", "--json"));
@@ -294,15 +284,14 @@ final class StoreServeProcessTest {
             try (Forked following = Forked.start(
                     List.of(), Map.of(), "snapshot", "sync", address(), target.toString(), "--follow", "--json")) {
                 create("three", "yet other");
-                waitFor(() -> following.out().contains("\"pins\":1")
-                        || !following.process().isAlive());
+                Polling.until(() -> following.out().contains("\"pins\":1") || !following.isAlive());
                 serve.process().destroyForcibly().waitFor();
                 following.waitFor(() -> following.err().contains("the store at " + address() + " is gone"));
                 create("three again", "once more");
-                try (Forked again = serve(store)) {
+                try (Threaded again = serveHere(store)) {
                     following.waitFor(() -> roots(target).equals(4));
                     following.interrupt();
-                    assertTrue(again.process().isAlive());
+                    assertTrue(again.isAlive());
                 }
             }
         }
@@ -324,7 +313,7 @@ final class StoreServeProcessTest {
                             .get("unpins"));
             final CommandRun none = sync(target, "0".repeat(64), "--follow");
             assertEquals(1, none.exitCode());
-            assertTrue(serve.process().isAlive());
+            assertTrue(serve.isAlive());
         }
         assertEquals(4, roots(target));
         assertEquals(
@@ -334,7 +323,9 @@ final class StoreServeProcessTest {
 
     /** The file of host names is a pipe for one lookup. So the test knows that this lookup has failed. */
     @Test
+    @Tag("slow")
     void shouldFollowAfterAFailedLookupOfTheHost() throws Exception {
+        fill(MEDIUM);
         final String names = "127.0.0.1 localhost source.example\n";
         final Path hosts = Files.writeString(folder.resolve("hosts"), names);
         final Path pipe = folder.resolve("pipe");
@@ -366,7 +357,7 @@ final class StoreServeProcessTest {
                     0,
                     CommandRun.of("store", "put", "--store", store.toString(), file.toString())
                             .exitCode());
-            try (Forked _ = serve(store)) {
+            try (Threaded _ = serveHere(store)) {
                 following.waitFor(() -> roots(folder.resolve("target")).equals(2));
             }
         }
@@ -374,7 +365,9 @@ final class StoreServeProcessTest {
 
     /** With --mirror, the target would otherwise lose all roots that the other store lacks. */
     @Test
+    @Tag("slow")
     void shouldNotFollowAnotherStoreAfterALostConnection() throws Exception {
+        fill(MEDIUM);
         final Path target = folder.resolve("target");
         final Path other = folder.resolve("other");
         final Path file = Files.writeString(folder.resolve("file"), "other");
@@ -396,9 +389,9 @@ final class StoreServeProcessTest {
             following.waitFor(() -> following.out().contains("\"pins\":1"));
             serve.process().destroyForcibly().waitFor();
             following.waitFor(() -> following.err().contains("connects again"));
-            try (Forked again = serve(other)) {
+            try (Threaded again = serveHere(other)) {
                 following.waitFor(() -> following.err().contains("another store is served there now"));
-                assertTrue(again.process().isAlive());
+                assertTrue(again.isAlive());
             }
             assertEquals(1, following.process().waitFor());
         }
@@ -425,8 +418,9 @@ final class StoreServeProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAskAnotherWhereOneIsDamagedAndRepairIt() throws Exception {
-        copyShared();
+        fill(MEDIUM);
         final Path good = folder.resolve("good");
         assertEquals(
                 0,
@@ -434,13 +428,13 @@ final class StoreServeProcessTest {
                         .exitCode());
         damage(store);
         final Path target = folder.resolve("target");
-        try (Forked serve = serve(store)) {
+        try (Threaded serve = serveHere(store)) {
             final CommandRun alone = sync(target, root);
             assertEquals(1, alone.exitCode());
             assertTrue(alone.err().contains(": damaged in " + address()), alone.err());
             assertTrue(alone.err().contains(": missing"), alone.err());
             assertTrue(alone.out().startsWith("0 of 1 roots complete"), alone.out());
-            waitFor(() -> serve.err().contains(": damaged in " + store));
+            Polling.until(() -> serve.err().contains(": damaged in " + store));
             final CommandRun both = sync(target, root, "--from", good.toString(), "--json");
             assertEquals(0, both.exitCode(), both.err());
             final Map<String, Object> fields = JSON.std.mapFrom(both.out());
@@ -448,7 +442,7 @@ final class StoreServeProcessTest {
             assertEquals(1, fields.get("rejected"));
             assertRestores(target);
         }
-        try (Forked serve = serve(good)) {
+        try (Threaded serve = serveHere(good)) {
             final CommandRun verify =
                     CommandRun.of("store", "verify", "--store", store.toString(), "--repair-from", address(), "--json");
             assertEquals(0, verify.exitCode(), verify.err());
@@ -456,7 +450,7 @@ final class StoreServeProcessTest {
             final Map<String, Object> fields = JSON.std.mapFrom(verify.out());
             assertEquals(1, fields.get("repaired"));
             assertEquals(List.of(), fields.get("damaged"));
-            assertTrue(serve.process().isAlive());
+            assertTrue(serve.isAlive());
         }
         assertRestores(store);
         damage(store);
@@ -470,13 +464,15 @@ final class StoreServeProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldEndARepairThatIsInterrupted() throws Exception {
+        fill(LARGE);
         final Path copy = folder.resolve("copy");
         assertEquals(
                 0,
                 CommandRun.of("snapshot", "sync", store.toString(), copy.toString())
                         .exitCode());
-        try (Forked serve = serve(store);
+        try (Threaded serve = serveHere(store);
                 Forked verify = Forked.start( // for a minute
                         List.of(),
                         Map.of(),
@@ -489,10 +485,9 @@ final class StoreServeProcessTest {
                         "--repair-from",
                         address())) {
             final String holder = "pid " + verify.process().pid() + " ";
-            waitFor(() -> Files.readString(copy.resolve("venation.lock")).contains(holder)
-                    || !verify.process().isAlive());
+            Polling.until(() -> Files.readString(copy.resolve("venation.lock")).contains(holder) || !verify.isAlive());
             verify.interrupt();
-            assertTrue(serve.process().isAlive());
+            assertTrue(serve.isAlive());
         }
         final CommandRun whole = CommandRun.of("store", "verify", "--store", copy.toString());
         assertEquals(0, whole.exitCode(), whole.err());
@@ -500,7 +495,9 @@ final class StoreServeProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTellADirectoryFromAPeer() throws Exception {
+        fill(MEDIUM);
         final CommandRun none = sync(folder.resolve("target"), root);
         assertEquals(1, none.exitCode());
         assertTrue(none.err().contains("no store at " + address()), none.err());
@@ -515,7 +512,7 @@ final class StoreServeProcessTest {
                 "--listen",
                 "0.0.0.0:" + port,
                 "--open")) {
-            waitFor(() -> serve.err().contains("serving"));
+            Polling.until(() -> serve.err().contains("serving"));
             assertTrue(serve.err().contains("unauthenticated: anyone who reaches the port can read"), serve.err());
         }
         final CommandRun nowhere = CommandRun.of("store", "serve", "--store", tree.toString());
@@ -529,8 +526,9 @@ final class StoreServeProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldStillWantItsSnapshotAfterALostConnection() throws Exception {
-        copyShared();
+        fill(MEDIUM);
         final Path target = folder.resolve("target");
         final String two = create("two", "other");
         damage(store); // only "one" contains the mark
@@ -541,9 +539,9 @@ final class StoreServeProcessTest {
                 following.waitFor(() -> following.err().contains(": incomplete"));
                 serve.process().destroyForcibly().waitFor();
                 following.waitFor(() -> following.err().contains("connects again"));
-                try (Forked again = serve(store)) {
+                try (Threaded again = serveHere(store)) {
                     following.waitFor(() -> following.err().split(": incomplete").length > 2);
-                    assertTrue(again.process().isAlive());
+                    assertTrue(again.isAlive());
                 }
             }
         }

@@ -10,6 +10,7 @@ import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
 import io.venation.cli.StoreFrames;
 import io.venation.cli.TestNode;
+import io.venation.cli.Threaded;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.JournalControl;
@@ -25,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +99,7 @@ final class KeyedTransferTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTellOnlyTheReceiverWhichPermissionIsMissing() throws Exception {
         final TestNode reader = node("reader");
         reader.trust("site-b", receiver);
@@ -109,6 +112,7 @@ final class KeyedTransferTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRequireThePermissionToWriteToAStore() throws Exception {
         final TestNode keeper = node("keeper");
         final TestNode writer = node("writer");
@@ -118,8 +122,7 @@ final class KeyedTransferTest {
         keeper.trust("writer", writer, "--allow", "store-write");
         sender.trust("keeper", keeper);
         writer.trust("keeper", keeper);
-        try (Forked stored = keeper.start("receive", "--listen", address, "--store", store.toString())) {
-            stored.waitFor(() -> stored.err().contains("until interrupted"));
+        try (Threaded stored = keeper.serve("receive", "--listen", address, "--store", store.toString())) {
 
             assertRefused(send(sender, address), "not allowed");
             stored.waitFor(() -> stored.err().contains(",store-write"));
@@ -143,18 +146,12 @@ final class KeyedTransferTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNameTheRemedyIfOneEndIsOpen() throws Exception {
         assertRefused(CommandRun.of("send", file.toString(), "--to", ADDRESS), "--keys");
         final String open = FreePort.findAddress();
-        try (Forked other = Forked.start(
-                List.of(),
-                Map.of(),
-                "receive",
-                "--listen",
-                open,
-                "--into",
-                folder.resolve("open").toString())) {
-            other.waitFor(() -> other.err().contains("receiving at"));
+        try (Threaded other = Threaded.start(
+                "receive", "--listen", open, "--into", folder.resolve("open").toString())) {
             assertRefused(send(sender, open), "without --open");
             other.interrupt();
         }
@@ -162,6 +159,7 @@ final class KeyedTransferTest {
 
     /** Binds all addresses, which are not loopback, but uses only loopback. */
     @Test
+    @Tag("slow")
     void shouldRequireKeysOutsideLoopback() throws Exception {
         final int port = FreePort.find();
         final TestNode keys = node("config/venation/keys");
@@ -180,6 +178,7 @@ final class KeyedTransferTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldEndTheSessionsOfARemovedNode() throws Exception {
         final TestNode removed = node("removed");
         removed.trust("site-b", receiver);
@@ -230,6 +229,7 @@ final class KeyedTransferTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldCountARenamedSiteOnce() throws Exception {
         final TestNode a = node("origin");
         final TestNode b = node("copier");
@@ -241,11 +241,11 @@ final class KeyedTransferTest {
                 0,
                 CommandRun.withInput(new byte[1], "link", "write", journal.toString())
                         .exitCode());
-        try (Forked source = a.start("link", "source", journal.toString(), "--listen", address);
+        try (Threaded source = a.serve("link", "source", journal.toString(), "--listen", address);
                 JournalControl control = JournalControl.open(journal)) {
             for (final String name : List.of("old", "new")) {
-                try (Forked sink =
-                        b.start("link", "sink", address, folder.resolve("copy").toString())) {
+                try (Threaded sink =
+                        b.serve("link", "sink", address, folder.resolve("copy").toString())) {
                     sink.waitFor(() -> control.peers().stream()
                             .anyMatch(peer -> peer.name().equals(name) && peer.durable() == 1));
                     sink.interrupt();
@@ -260,6 +260,7 @@ final class KeyedTransferTest {
 
     /** The name service could give the address of a stranger for the next connection. */
     @Test
+    @Tag("slow")
     void shouldUseKeysIfANameResolvesToLoopback() throws Exception {
         final Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost site.example\n");
         final Map<String, String> environment = Map.of(

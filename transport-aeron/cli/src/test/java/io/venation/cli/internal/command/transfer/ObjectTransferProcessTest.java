@@ -9,6 +9,7 @@ import io.venation.aeron.FreePort;
 import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
 import io.venation.cli.StoreFrames;
+import io.venation.cli.Threaded;
 import io.venation.frame.LatticeFrame;
 import io.venation.transfer.TestTree;
 import io.venation.transfer.TreeComparison;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -136,7 +138,7 @@ final class ObjectTransferProcessTest {
                 store.toString(),
                 "the store's suite is");
         final int port = FreePort.find();
-        try (Forked receive = receive(port, "--store", store.toString())) {
+        try (Threaded receive = receiveHere(port, "--store", store.toString())) {
             assertFailure(
                     CommandRun.of("send", source.toString(), "--to", "127.0.0.1:" + port),
                     "suite mismatch",
@@ -150,6 +152,7 @@ final class ObjectTransferProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldCloseANewStoreThatReceivedNothing() throws Exception {
         try (Forked receive = receive(FreePort.find(), "--store", store.toString())) {
             receive.signal("INT");
@@ -176,6 +179,7 @@ final class ObjectTransferProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldCarryTreesAndObjectsFromProcessToProcess() throws Exception {
         new TestTree(243).grow(source);
         Files.createDirectories(source.resolve("sub dir"));
@@ -200,7 +204,7 @@ final class ObjectTransferProcessTest {
             receive.interrupt();
         }
         assertHolds(store, root, source);
-        try (Forked receive = receive(port, "--store", other.toString())) {
+        try (Threaded receive = receiveHere(port, "--store", other.toString())) {
             final CommandRun part =
                     CommandRun.of("send", root + "/sub dir", "--store", store.toString(), "--to", to, "--json");
             assertEquals(0, part.exitCode(), part::toString);
@@ -213,7 +217,8 @@ final class ObjectTransferProcessTest {
             receive.interrupt();
         }
         assertHolds(other, root, source);
-        try (Forked receive = receive(port, "--into", folder.resolve("files").toString())) {
+        try (Threaded receive =
+                receiveHere(port, "--into", folder.resolve("files").toString())) {
             assertFailure(
                     CommandRun.of("send", root, "--store", store.toString(), "--to", to), "keeps files", "store get");
             assertFailure(
@@ -225,6 +230,7 @@ final class ObjectTransferProcessTest {
 
     /** Frames that a killed receiver has stored are not sent to the next receiver. */
     @Test
+    @Tag("slow")
     void shouldGoOnWhereAReceiverWasKilled() throws Exception {
         final long length = 300_000_000;
         new TestTree(245).fill(source, length);
@@ -245,7 +251,7 @@ final class ObjectTransferProcessTest {
         final CommandRun stat = CommandRun.of("store", "stat", "--store", store.toString(), "--json");
         assertEquals(0, stat.exitCode(), stat.err());
         final int there = (int) JSON.std.mapFrom(stat.out()).get("frames");
-        try (Forked receive = receive(port, "--store", store.toString())) {
+        try (Threaded receive = receiveHere(port, "--store", store.toString())) {
             final CommandRun sent = CommandRun.of("send", source.toString(), "--to", to, "--json");
             assertEquals(0, sent.exitCode(), sent::toString);
             final Map<String, Object> fields = JSON.std.mapFrom(sent.out());
@@ -257,11 +263,17 @@ final class ObjectTransferProcessTest {
     }
 
     private static Forked receive(final int port, final String... more) throws Exception {
-        final String[] start = {"receive", "--listen", "127.0.0.1:" + port};
-        final String[] all =
-                Stream.concat(Arrays.stream(start), Arrays.stream(more)).toArray(String[]::new);
-        final Forked receive = Forked.start(List.of(), Map.of(), all);
+        final Forked receive = Forked.start(List.of(), Map.of(), words(port, more));
         receive.waitFor(() -> receive.err().contains("receiving at"));
         return receive;
+    }
+
+    private static Threaded receiveHere(final int port, final String... more) throws Exception {
+        return Threaded.start(words(port, more));
+    }
+
+    private static String[] words(final int port, final String... more) {
+        return Stream.concat(Stream.of("receive", "--listen", "127.0.0.1:" + port), Arrays.stream(more))
+                .toArray(String[]::new);
     }
 }

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,7 @@ final class ReplicateProcessTest {
 
     @ParameterizedTest
     @CsvSource({"ipc,C", "udp,C", "ipc,C.UTF-8", "udp,POSIX"})
+    @Tag("slow")
     void shouldCarryNamesInEveryLocale(final String transport, final String locale) throws Exception {
         final long seed = 31;
         new TestTree(seed).grow(source);
@@ -70,6 +72,7 @@ final class ReplicateProcessTest {
 
     /** The second copy replaces read-only directories and files. */
     @Test
+    @Tag("slow")
     void shouldCarryATreeTwiceWithoutPrivilege() throws Exception {
         final long seed = 32;
         new TestTree(seed).grow(source);
@@ -233,6 +236,7 @@ final class ReplicateProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRemoveWhatAKilledProcessHasLeft() throws Exception {
         Files.createDirectory(source);
         try (java.io.RandomAccessFile file =
@@ -272,6 +276,7 @@ final class ReplicateProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNameWhatCannotBeRead() throws Exception {
         Files.createDirectory(source);
         Files.writeString(source.resolve("readable"), "x");
@@ -291,6 +296,7 @@ final class ReplicateProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNameATargetThatCannotBeWritten() throws Exception {
         Files.createDirectory(source);
         Files.writeString(source.resolve("file"), "x");
@@ -318,6 +324,7 @@ final class ReplicateProcessTest {
 
     /** The JDK opens a file to set its time. */
     @Test
+    @Tag("slow")
     void shouldRestoreAFileThatItsOwnerCannotRead() throws Exception {
         Assumptions.assumeTrue(IS_ROOT, "only root can store such a file");
         Files.setAttribute(Files.writeString(Files.createDirectory(source).resolve("shadow"), "x"), "unix:mode", 0);
@@ -334,6 +341,7 @@ final class ReplicateProcessTest {
 
     /** The command could write the file, but not make its name durable. */
     @Test
+    @Tag("slow")
     void shouldRefuseATargetThatCannotBeRead() throws Exception {
         Files.writeString(source, "x");
         Files.createDirectory(target);
@@ -347,6 +355,7 @@ final class ReplicateProcessTest {
 
     /** Simulates a full disk with a limit on the size of files, which needs no privileges. */
     @Test
+    @Tag("slow")
     void shouldLeaveNothingWhereAFileBecomesTooLarge() throws Exception {
         Files.createDirectory(source);
         new TestTree(35).fill(source.resolve("large"), 120_000_000);
@@ -362,6 +371,7 @@ final class ReplicateProcessTest {
 
     /** Uses a real full disk if the test may mount one. */
     @Test
+    @Tag("slow")
     void shouldLeaveNothingWhereTheDiskIsFull() throws Exception {
         final Path disk = Files.createDirectory(folder.resolve("disk"));
         if (!IS_ROOT || !mount(disk)) {

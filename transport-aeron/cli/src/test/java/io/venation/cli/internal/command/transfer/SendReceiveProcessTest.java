@@ -9,6 +9,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
 import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
+import io.venation.cli.Threaded;
 import io.venation.transfer.TestTree;
 import io.venation.transfer.TreeComparison;
 import java.net.DatagramSocket;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +46,7 @@ final class SendReceiveProcessTest {
 
     @ParameterizedTest
     @ValueSource(ints = {62_400, 1_440})
+    @Tag("slow")
     void shouldCarryTreesFromProcessToProcess(final int mtu) throws Exception {
         final long seed = 21;
         final int port = FreePort.find();
@@ -75,6 +78,7 @@ final class SendReceiveProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReceiveManyShortTransfersInLittleMemory() throws Exception {
         Files.writeString(source, "short");
         final int port = FreePort.find();
@@ -100,7 +104,7 @@ final class SendReceiveProcessTest {
     @Test
     void shouldKeepTwoSourcesApart() throws Exception {
         final int port = FreePort.find();
-        try (Forked receive = receive(port, "127.0.0.1")) {
+        try (Threaded receive = receiveHere(port, "127.0.0.1")) {
             for (final String site : new String[] {"siteA", "siteB"}) {
                 Files.createDirectory(folder.resolve(site));
                 Files.writeString(folder.resolve(site).resolve("index.html"), site);
@@ -130,6 +134,7 @@ final class SendReceiveProcessTest {
      * files of the killed one.
      */
     @Test
+    @Tag("slow")
     void shouldRemoveWhatAKilledReceiverHasLeft() throws Exception {
         final int port = FreePort.find();
         final int otherPort = FreePort.find();
@@ -148,10 +153,10 @@ final class SendReceiveProcessTest {
                             "127.0.0.1:" + port,
                             "--patience",
                             "1s");
-                    Forked other = receive(otherPort, "127.0.0.1")) {
+                    Threaded other = receiveHere(otherPort, "127.0.0.1")) {
                 killed.waitFor(() -> temporaries() == 1);
                 other.interrupt();
-                try (Forked third = receive(otherPort, "127.0.0.1")) {
+                try (Threaded third = receiveHere(otherPort, "127.0.0.1")) {
                     assertEquals(1, temporaries(), "its writer lives");
                     killed.process().destroyForcibly().waitFor();
                     final CommandRun sent = send.outcome();
@@ -162,7 +167,7 @@ final class SendReceiveProcessTest {
                     third.interrupt();
                 }
             }
-            try (Forked next = receive(port, "127.0.0.1")) {
+            try (Threaded next = receiveHere(port, "127.0.0.1")) {
                 assertEquals(0, temporaries());
                 try (Stream<Path> left = Files.list(target)) {
                     assertArrayEquals(new Path[] {target.resolve("source")}, left.toArray());
@@ -174,6 +179,7 @@ final class SendReceiveProcessTest {
 
     /** The sender notices the death soon. If it is mistaken on a slow machine, it only continues once more. */
     @Test
+    @Tag("slow")
     void shouldContinueAfterTheReceiverWasKilled() throws Exception {
         final int count = 50;
         Files.createDirectory(source);
@@ -193,7 +199,7 @@ final class SendReceiveProcessTest {
                 final long inPlace = files(copy);
                 isComplete = inPlace == count;
                 if (!isComplete) {
-                    try (Forked receive = receive(port, "127.0.0.1")) {
+                    try (Threaded receive = receiveHere(port, "127.0.0.1")) {
                         final CommandRun sent = send.outcome();
                         assertEquals(0, sent.exitCode(), sent::toString);
                         assertTrue(sent.out().contains(" in " + count + " files"), sent::toString);
@@ -219,6 +225,7 @@ final class SendReceiveProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRemoveEverythingWhenReceiveIsInterrupted() throws Exception {
         final int port = FreePort.find();
         Files.createDirectory(source);
@@ -249,6 +256,7 @@ final class SendReceiveProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRemoveEverythingWhenSendIsInterrupted() throws Exception {
         final int port = FreePort.find();
         Files.createDirectory(source);
@@ -256,7 +264,7 @@ final class SendReceiveProcessTest {
                 new java.io.RandomAccessFile(source.resolve("endless").toFile(), "rw")) {
             file.setLength(1L << 40);
         }
-        try (Forked receive = receive(port, "127.0.0.1");
+        try (Threaded receive = receiveHere(port, "127.0.0.1");
                 Forked send =
                         Forked.start(List.of(), Map.of(), "send", source.toString(), "--to", "127.0.0.1:" + port)) {
             receive.waitFor(() -> temporaries() == 1);
@@ -269,6 +277,7 @@ final class SendReceiveProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSayThatNobodyListens() throws Exception {
         Files.createDirectory(source);
         final long startNs = System.nanoTime();
@@ -285,7 +294,7 @@ final class SendReceiveProcessTest {
     void shouldNameASuiteThatIsNotTaken() throws Exception {
         final int port = FreePort.find();
         Files.createDirectory(source);
-        try (Forked receive = receive(port, "127.0.0.1", "--suite", "sha3")) {
+        try (Threaded receive = receiveHere(port, "127.0.0.1", "--suite", "sha3")) {
             final CommandRun sent = CommandRun.of("send", source.toString(), "--to", "127.0.0.1:" + port);
             assertEquals(1, sent.exitCode(), sent::toString);
             assertTrue(sent.err().contains("suite mismatch"), sent::toString);
@@ -297,6 +306,7 @@ final class SendReceiveProcessTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldWarnWhereTheLinkLeavesLoopback() throws Exception {
         final int port = FreePort.find();
         try (Forked receive = receive(port, "0.0.0.0", "--open")) {
@@ -315,7 +325,7 @@ final class SendReceiveProcessTest {
         final String[] arguments = {
             "send", source.toString(), "--to", "127.0.0.1:" + port, "--receive-port", String.valueOf(receivePort)
         };
-        try (Forked receive = receive(port, "127.0.0.1")) {
+        try (Threaded receive = receiveHere(port, "127.0.0.1")) {
             try (DatagramSocket _ = new DatagramSocket(receivePort)) {
                 final CommandRun refused = CommandRun.of(arguments);
                 assertEquals(1, refused.exitCode(), refused::toString);
@@ -336,31 +346,13 @@ final class SendReceiveProcessTest {
         final int port = FreePort.find();
         Files.createDirectory(source);
         Files.writeString(source.resolve("file"), "six");
-        try (Forked receive = receive(port, "[::1]")) {
+        try (Threaded receive = receiveHere(port, "[::1]")) {
             final CommandRun sent = CommandRun.of("send", source.toString(), "--to", "[::1]:" + port);
             assertEquals(0, sent.exitCode(), sent::toString);
             TreeComparison.assertSame(source, target.resolve("source"), "IPv6");
             assertTrue(receive.err().contains("receiving at [::1]:" + port), receive.err());
             receive.interrupt();
         }
-    }
-
-    private Forked receive(final int port, final String host, final String... more) throws Exception {
-        final Forked receive = Forked.start(
-                List.of(),
-                Map.of(),
-                Stream.concat(
-                                Stream.of(
-                                        "receive",
-                                        "--listen",
-                                        host + ":" + port,
-                                        "--into",
-                                        target.toString(),
-                                        "--json"),
-                                Stream.of(more))
-                        .toArray(String[]::new));
-        receive.waitFor(() -> receive.err().contains("receiving at"));
-        return receive;
     }
 
     private long temporaries() throws Exception {
@@ -371,5 +363,22 @@ final class SendReceiveProcessTest {
             return entries.filter(entry -> entry.getFileName().toString().endsWith(".part"))
                     .count();
         }
+    }
+
+    private Forked receive(final int port, final String host, final String... more) throws Exception {
+        final Forked receive = Forked.start(List.of(), Map.of(), words(port, host, more));
+        receive.waitFor(() -> receive.err().contains("receiving at"));
+        return receive;
+    }
+
+    private Threaded receiveHere(final int port, final String host, final String... more) throws Exception {
+        return Threaded.start(words(port, host, more));
+    }
+
+    private String[] words(final int port, final String host, final String... more) {
+        return Stream.concat(
+                        Stream.of("receive", "--listen", host + ":" + port, "--into", target.toString(), "--json"),
+                        Stream.of(more))
+                .toArray(String[]::new);
     }
 }
