@@ -50,7 +50,7 @@ class FormatPagesTest {
     /** Returns the text of all schema files by their names. */
     private static Map<String, String> schemas() throws IOException {
         final Map<String, String> schemas = new TreeMap<>();
-        try (Stream<Path> modules = Files.list(ROOT)) {
+        try (Stream<Path> modules = Files.walk(ROOT, 2)) {
             for (final Path directory : modules.map(module -> module.resolve("src/main/sbe"))
                     .filter(Files::isDirectory)
                     .toList()) {

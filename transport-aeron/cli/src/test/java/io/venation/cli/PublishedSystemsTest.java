@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,8 +59,8 @@ final class PublishedSystemsTest {
     private static Set<String> sourceFileNames() throws IOException {
         final String directory = "src/main/java";
         final Set<String> names = new HashSet<>();
-        try (DirectoryStream<Path> modules = Files.newDirectoryStream(ROOT)) {
-            for (final Path module : modules) {
+        try (Stream<Path> modules = Files.walk(ROOT, 2)) {
+            for (final Path module : modules.toList()) {
                 if (Files.isDirectory(module.resolve(directory))) {
                     try (Stream<Path> files = Files.walk(module.resolve(directory))) {
                         files.forEach(file -> names.add(file.getFileName().toString()));

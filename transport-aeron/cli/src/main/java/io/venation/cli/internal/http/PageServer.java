@@ -124,7 +124,7 @@ public final class PageServer implements AutoCloseable {
     private void openPage(final int wanted) throws IOException {
         final HttpServer server;
         try {
-            server = listen(InetAddress.getByName("127.0.0.1"), wanted);
+            server = listen(InetAddress.ofLiteral("127.0.0.1"), wanted);
         } catch (final BindException e) {
             if (wanted == DEFAULT_PORT) {
                 openPage(0);

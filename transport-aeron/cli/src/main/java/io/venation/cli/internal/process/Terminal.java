@@ -18,7 +18,7 @@ public final class Terminal {
 
     /** Returns whether a person uses the command: standard input and output are a terminal. */
     public static boolean isTerminal(final Console console) {
-        final java.io.Console terminal = console.in() == INPUT ? System.console() : null;
+        final java.io.Console terminal = INPUT.equals(console.in()) ? System.console() : null;
         return terminal != null && terminal.isTerminal();
     }
 

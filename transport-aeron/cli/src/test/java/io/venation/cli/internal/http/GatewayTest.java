@@ -59,6 +59,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -247,6 +248,7 @@ final class GatewayTest {
         "HEAD, my-site.localhost, /a.css",
         "GET, my-site.localhost, /other"
     })
+    @Tag("slow")
     void shouldForgetConnectionsThatTheClientHasReset(final String method, final String host, final String target)
             throws IOException {
         for (int i = 0; i < 1_000; i++) {
@@ -614,6 +616,7 @@ final class GatewayTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNeverSendAPartAsTheWhole() throws IOException {
         assertArrayEquals(BIG, get("my-site", "/big.bin").body);
         final List<Digest> chunks = List.copyOf(REQUESTED);

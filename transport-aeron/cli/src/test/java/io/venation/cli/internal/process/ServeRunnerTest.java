@@ -25,12 +25,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a serving command ends if its agent fails. */
 @Timeout(60)
+@Tag("slow")
 final class ServeRunnerTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final Console console =

@@ -56,7 +56,7 @@ final class LedgerTrialsTest {
             "no value at height \\d+",
             "writes continue after \\d+\\.\\d s; [24] leads",
         };
-        final String[] lines = run.out().split("\n");
+        final String[] lines = run.out().lines().toArray(String[]::new);
         assertEquals(patterns.length, lines.length, run::toString);
         for (int i = 0; i < lines.length; i++) {
             assertTrue(lines[i].matches(patterns[i]), lines[i]);
@@ -103,7 +103,7 @@ final class LedgerTrialsTest {
             "colour is blue \\(height \\d+\\); red is at conflicts/colour/…; 1 other provisional write merged",
             "blue at height \\d+",
         };
-        final String[] lines = run.out().split("\n");
+        final String[] lines = run.out().lines().toArray(String[]::new);
         assertEquals(patterns.length, lines.length, run::toString);
         for (int i = 0; i < lines.length; i++) {
             assertTrue(lines[i].matches(patterns[i]), lines[i]);
@@ -135,7 +135,7 @@ final class LedgerTrialsTest {
             "writes continue after \\d+\\.\\d s",
             "green at height \\d+, signed by 2 of 4: .+colour\\.proof",
         };
-        final String[] lines = run.out().split("\n");
+        final String[] lines = run.out().lines().toArray(String[]::new);
         assertEquals(patterns.length, lines.length, run::toString);
         for (int i = 0; i < lines.length; i++) {
             assertTrue(lines[i].matches(patterns[i]), lines[i]);

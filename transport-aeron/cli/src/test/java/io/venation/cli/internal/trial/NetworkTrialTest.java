@@ -62,7 +62,7 @@ final class NetworkTrialTest {
             "8 bytes in 1 file, verified, .*",
             "node 3 had copies of \\d+ frames?",
         };
-        final String[] lines = run.out().split("\n");
+        final String[] lines = run.out().lines().toArray(String[]::new);
         assertEquals(patterns.length, lines.length, run::toString);
         for (int i = 0; i < lines.length; i++) {
             assertTrue(lines[i].matches(patterns[i]), lines[i]);

@@ -48,7 +48,7 @@ final class TryCommandTest {
             run = trial.outcome();
         }
         assertEquals(0, run.exitCode(), run::toString);
-        final String[] lines = run.out().split("\n");
+        final String[] lines = run.out().lines().toArray(String[]::new);
         assertTrue(lines[0].startsWith("3 nodes run on this machine, the first at 127.0.0.1:"), run::toString);
         assertTrue(lines[1].startsWith("delivered to 3 of 3 nodes in "), run::toString);
         assertTrue(lines[2].startsWith("node 3 is gone; all other nodes know it after "), run::toString);

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -181,6 +182,7 @@ class StoreCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReportAFileThatIsTruncatedWhileItIsRead() throws IOException {
         final String root = put(tree.resolve("sub dir/large"));
         final ByteArrayOutputStream err = new ByteArrayOutputStream();

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +100,7 @@ public class StoreDiskTest {
     // ---- a full disk
 
     @Test
+    @Tag("slow")
     void shouldWorkOnADiskWithoutAFreeByte() throws Exception {
         final Path disk = Files.createDirectory(work.resolve("disk"));
         assumeTrue(SmallDisk.mount(disk, "size=40m"), "skipped: this user cannot mount a small disk");
