@@ -39,6 +39,7 @@ final class BoundariesTest {
     private static final List<String> PACKAGES = List.of(
             "nativehash",
             "hashing",
+            "internal",
             "codec",
             "frame",
             "receipt",
@@ -183,7 +184,19 @@ final class BoundariesTest {
     /** A second logging binding would collide with that of an application. */
     @Test
     void shouldGiveApplicationsNoLoggingBinding() throws IOException {
-        for (final String module : List.of("native", "hashing", "dataplane", "tuning", "transport-aeron")) {
+        for (final String module : List.of(
+                "native",
+                "hashing",
+                "dataplane",
+                "tuning",
+                "transport-aeron",
+                "dataplane/core",
+                "dataplane/store",
+                "dataplane/protocols",
+                "transport-aeron/streams",
+                "transport-aeron/replication",
+                "transport-aeron/node",
+                "transport-aeron/cli")) {
             final Path pom = Path.of(System.getProperty("venation.root"), module, "pom.xml");
             for (final String dependency : Files.readString(pom).split("<dependency>")) {
                 assertTrue(

@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
                 "Receive files and objects from `venation send`, verify every frame, and write them to a folder or a store.",
         footer = {
             "",
-            "Serves any number of senders until interrupted, and prints one summary per transfer. With --into, a"
+            "Serves up to 256 senders at once until interrupted, and prints one summary per transfer. With --into, a"
                     + " source named NAME is written to DIR/NAME. Only the same source can update it later, unless"
                     + " the sender uses --overwrite.",
             "",

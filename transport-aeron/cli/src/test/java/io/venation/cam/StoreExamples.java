@@ -7,7 +7,7 @@ import io.venation.receipt.Digest;
 import java.util.List;
 import java.util.function.Function;
 
-/** Makes the messages between holders that WIRE.md shows. */
+/** Makes the messages between holders that docs/reference/protocols shows. */
 public final class StoreExamples {
     private StoreExamples() {}
 

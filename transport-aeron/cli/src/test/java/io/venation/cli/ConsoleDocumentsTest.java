@@ -103,10 +103,10 @@ final class ConsoleDocumentsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "transport-aeron/LINK.md, 8",
-        ".github/SECURITY.md, 6",
-        "dataplane/NETWORK.md, 4",
-        "dataplane/LEDGER.md, 6"
+        "docs/guides/link.md, 8",
+        "docs/operating/security.md, 6",
+        "docs/guides/network.md, 4",
+        "docs/guides/ledger.md, 6"
     })
     void shouldShowWhatTheCommandsPrint(final String document, final int commandCount) throws Exception {
         Files.writeString(Files.createDirectories(folder.resolve("site-a")).resolve("report.csv"), "1,2,3");

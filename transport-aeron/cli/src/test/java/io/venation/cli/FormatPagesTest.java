@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares FORMATS.md, WIRE.md and RULES.md with the code and the schemas. */
+/** Compares docs/reference/formats, docs/reference/protocols and docs/reference/ledger-rules with the code and the schemas. */
 class FormatPagesTest {
     private static final Path ROOT = Path.of(System.getProperty("venation.root"));
     private static final Pattern EXAMPLE = Pattern.compile("```hex (\\S+)\n(.*?)```", Pattern.DOTALL);
@@ -42,9 +42,15 @@ class FormatPagesTest {
     private Path folder;
 
     private static String pages() throws IOException {
-        return Files.readString(ROOT.resolve("dataplane/FORMATS.md"))
-                + Files.readString(ROOT.resolve("transport-aeron/WIRE.md"))
-                + Files.readString(ROOT.resolve("dataplane/RULES.md"));
+        final StringBuilder text = new StringBuilder();
+        for (final String folder : List.of("formats", "protocols", "ledger-rules")) {
+            try (Stream<Path> files = Files.list(ROOT.resolve("docs/reference").resolve(folder))) {
+                for (final Path file : files.sorted().toList()) {
+                    text.append(Files.readString(file)).append('\n');
+                }
+            }
+        }
+        return text.toString();
     }
 
     /** Returns the text of all schema files by their names. */
@@ -153,7 +159,7 @@ class FormatPagesTest {
 
     @Test
     void shouldListTheFirstLettersOfEachFile() throws IOException {
-        final String page = Files.readString(ROOT.resolve("dataplane/FORMATS.md"));
+        final String page = Files.readString(ROOT.resolve("docs/reference/formats/README.md"));
 
         final List<String> missing = schemas().values().stream()
                 .flatMap(text -> MAGIC.matcher(text).results())

@@ -22,11 +22,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the tables of published systems in NETWORK.md with the sources, and runs their commands. */
+/** Compares the tables of published systems in docs/internals/published-model.md with the sources, and runs their commands. */
 @Timeout(120)
 final class PublishedSystemsTest {
     private static final Path ROOT = Path.of(System.getProperty("venation.root"));
-    private static final String HEADING = "\n## Changes to the published model\n";
+    private static final String HEADING = "# Changes to the published model\n";
     private static final int FEWEST_ROWS = 30;
     private static final int COLUMN_COUNT = 4;
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
@@ -36,9 +36,9 @@ final class PublishedSystemsTest {
     private record Row(String published, String classes, String command) {}
 
     private static List<Row> rows() throws IOException {
-        final String document = Files.readString(ROOT.resolve("dataplane/NETWORK.md"));
+        final String document = Files.readString(ROOT.resolve("docs/internals/published-model.md"));
         final int start = document.indexOf(HEADING);
-        assertTrue(start >= 0, "NETWORK.md lacks the heading" + HEADING);
+        assertTrue(start >= 0, "docs/internals/published-model.md lacks the heading " + HEADING);
         final List<Row> rows = new ArrayList<>();
         for (final String line : document.substring(start).split("\n")) {
             if (line.startsWith("| ") && !line.startsWith("| published |")) {

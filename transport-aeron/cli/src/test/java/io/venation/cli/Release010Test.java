@@ -62,7 +62,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Opens the store, the journal, the keys and the sessions that version 0.1.0 has written. If a test fails, the change breaks a promise in
- * {@code .github/STABILITY.md}: correct the change, and keep the {@link Recording}.
+ * {@code docs/reference/stability.md}: correct the change, and keep the {@link Recording}.
  */
 class Release010Test {
     private static final Digest FILE_TREE_ROOT =

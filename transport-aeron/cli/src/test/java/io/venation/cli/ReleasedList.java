@@ -28,7 +28,7 @@ public final class ReleasedList {
                             .lines()
                             .filter(line -> !found.contains(line))
                             .toList(),
-                    "released, but not in " + current + " (see STABILITY.md)");
+                    "released, but not in " + current + " (see docs/reference/stability.md)");
         }
     }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the example of dataplane/LEDGER.md, in which an application is a node. */
+/** Tests the example of docs/guides/ledger.md, in which an application is a node. */
 @Timeout(120)
 final class NodeExampleTest {
     private static final int PORT_COUNT = 5;
@@ -92,10 +92,9 @@ final class NodeExampleTest {
     @Test
     void shouldShowTheExampleThatCompiles() throws Exception {
         final Path root = Path.of(System.getProperty("venation.root"));
-        final String source =
-                Files.readString(root.resolve("transport-aeron/src/test/java/io/venation/host/NodeExampleTest.java"));
+        final String source = Files.readString(Path.of("src/test/java/io/venation/host/NodeExampleTest.java"));
         final String compiled = source.substring(source.indexOf("// begin\n") + 9, source.indexOf("        // end"));
-        assertTrue(Files.readString(root.resolve("dataplane/LEDGER.md"))
+        assertTrue(Files.readString(root.resolve("docs/guides/ledger.md"))
                 .contains("```java\n" + compiled.stripTrailing().stripIndent() + "\n```"));
     }
 }

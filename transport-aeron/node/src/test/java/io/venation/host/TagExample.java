@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Contains the example of dataplane/NETWORK.md: publishes posts, and finds those with a tag. */
+/** Contains the example of docs/guides/network-store.md: publishes posts, and finds those with a tag. */
 final class TagExample {
     private TagExample() {}
 

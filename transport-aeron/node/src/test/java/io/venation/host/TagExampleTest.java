@@ -105,10 +105,9 @@ final class TagExampleTest {
     @Test
     void shouldShowTheExampleThatCompiles() throws Exception {
         final Path root = Path.of(System.getProperty("venation.root"));
-        final String source =
-                Files.readString(root.resolve("transport-aeron/src/test/java/io/venation/host/TagExample.java"));
+        final String source = Files.readString(Path.of("src/test/java/io/venation/host/TagExample.java"));
         final Matcher shown = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(root.resolve("dataplane/NETWORK.md")));
+                .matcher(Files.readString(root.resolve("docs/guides/network-store.md")));
         assertTrue(shown.find());
         final String compiled = source.substring(source.indexOf("// begin\n") + 9, source.indexOf("    // end"));
         assertEquals(

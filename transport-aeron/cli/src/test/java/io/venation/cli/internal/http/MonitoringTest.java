@@ -198,7 +198,7 @@ final class MonitoringTest {
 
     @Test
     void shouldUseAndDocumentOneSetOfNames() throws Exception {
-        final String document = Files.readString(ROOT.resolve("tuning/MONITORING.md"));
+        final String document = Files.readString(ROOT.resolve("docs/reference/metrics.md"));
         for (final Metric metric : Metric.values()) {
             final String name = metric.exportedName();
             assertTrue(document.contains("| `" + name + "` |"), name);

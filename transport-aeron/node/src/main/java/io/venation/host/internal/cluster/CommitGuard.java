@@ -23,7 +23,7 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Corrects cases in which Aeron Cluster 1.51 can lose committed commands. LEDGER.md lists them. A "term" is a term of Raft here. A
+ * Corrects cases in which Aeron Cluster 1.51 can lose committed commands. docs/internals/aeron-cluster.md lists them. A "term" is a term of Raft here. A
  * "position" is an offset in the log in bytes, and replaces the index of Raft.
  *
  * <p>The consensus module is Aeron's implementation of Raft. It has no interface for these corrections. But it reads its clock at the start

@@ -360,9 +360,9 @@ final class NamedLedgerCommandTest {
     void shouldShowTheExampleThatCompiles() throws IOException {
         final Path root = Path.of(System.getProperty("venation.root"));
         final String source = Files.readString(
-                root.resolve("transport-aeron/src/test/java/io/venation/cli/NamedLedgerCommandTest.java"));
+                Path.of("src/test/java/io/venation/cli/internal/command/ledger/NamedLedgerCommandTest.java"));
         final String compiled = source.substring(source.indexOf("// begin\n") + 9, source.indexOf("        // end"));
-        assertTrue(Files.readString(root.resolve("dataplane/LEDGER.md"))
+        assertTrue(Files.readString(root.resolve("docs/guides/transactions.md"))
                 .contains("```java\n" + compiled.stripTrailing().stripIndent() + "\n```"));
     }
 }

@@ -112,7 +112,8 @@ final class PrivateDataTest {
     @Test
     void shouldShareLaterFilesAfterTheDocumentedCommands() throws Exception {
         write(Kind.STORE);
-        final String page = Files.readString(Path.of(System.getProperty("venation.root"), ".github/SECURITY.md"));
+        final String page =
+                Files.readString(Path.of(System.getProperty("venation.root"), "docs/operating/security.md"));
         final int start = page.indexOf("chgrp -R");
         shell(page.substring(start, page.indexOf("```", start))
                 .replace("readers", "$(id -g)")
