@@ -61,6 +61,8 @@
                   <fileset dir="store/target/classes"/>
                   <fileset dir="protocols/target/classes"/>
                 </sync>
+                <!-- Surefire would run what a build of 0.1.0 has left -->
+                <delete dir="${project.build.testOutputDirectory}"/>
               </target>
             </configuration>
           </execution>

@@ -198,6 +198,8 @@
                   <fileset dir="node/target/classes"/>
                   <fileset dir="cli/target/classes"/>
                 </sync>
+                <!-- Surefire would run what a build of 0.1.0 has left -->
+                <delete dir="${project.build.testOutputDirectory}"/>
               </target>
             </configuration>
           </execution>

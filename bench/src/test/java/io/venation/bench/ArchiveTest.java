@@ -11,10 +11,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the archive that {@code mvn package -Pdist} makes: its size, its contents, and commands in a read-only directory. */
+@Tag("slow")
 final class ArchiveTest {
     private static final long LENGTH_MAX = 25_000_000;
     private static final Path TARGET = Path.of(System.getProperty("venation.root"), "transport-aeron", "target");
@@ -27,7 +29,7 @@ final class ArchiveTest {
     @BeforeEach
     void unpack() throws Exception {
         final List<Path> archives = list(TARGET, ".tar.gz");
-        assumeTrue(!archives.isEmpty(), "skipped: only -Pdist makes the archive");
+        assumeTrue(!archives.isEmpty(), "skipped: no archive; add -Pdist");
         assertEquals(1, archives.size(), archives::toString);
         assertTrue(Files.size(archives.getFirst()) <= LENGTH_MAX, archives::toString);
         run("tar", "xzf", archives.getFirst().toString());

@@ -20,7 +20,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the benchmarks of streams. */
-@Tag("slow")
 final class BenchStreamsTest {
     @TempDir
     private Path directory;
@@ -33,6 +32,7 @@ final class BenchStreamsTest {
         "ipc --rounds 1 --millis 50 --workers 1, 5",
         "ipc --rounds 1 --millis 5 --sweep, 21"
     })
+    @Tag("slow")
     void shouldPrintRows(final String benchmark, final int rowCount) throws IOException, InterruptedException {
         assertRows(rowCount, benchmark);
     }
@@ -43,6 +43,7 @@ final class BenchStreamsTest {
         "ipc, raw sealed peer:chronicle-queue",
         "udp, raw sealed raw-encrypted sealed-encrypted peer:tcp-commons-codec"
     })
+    @Tag("slow")
     void shouldMeasurePeersInTheSameRun(final String what, final String variants)
             throws IOException, InterruptedException {
         final List<Object> rows = JSON.std.listFrom(output("bench", what, "--rounds", "1", "--millis", "50", "--json"));

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs a server or a node on a thread of this JVM, which saves the start of a process. Tests of signals, of the log, and of files that
- * processes share need {@link Forked}.
+ * processes share need {@link Forked}. So do commands that ignore the result of {@code Signals.pause}.
  */
 public final class Threaded implements RunningCommand {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();

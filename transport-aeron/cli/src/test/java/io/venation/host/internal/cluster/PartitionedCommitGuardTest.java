@@ -79,7 +79,7 @@ final class PartitionedCommitGuardTest extends ProbedMembers {
                     .logPosition(Long.MAX_VALUE)
                     .followerMemberId(leader.otherId);
             // Sending twice the length of the buffer ensures that the leader has read the first reports.
-            Turns.until(() -> leader.send() > 2L * leader.consensus.termBufferLength());
+            Turns.rapidlyUntil(() -> leader.send() > 2L * leader.consensus.termBufferLength());
             assertFalse(outcome.isDone(), "only the leader has the command");
             return leader.leads();
         });

@@ -57,7 +57,7 @@ final class CommitGuardTest extends ProbedMembers {
 
             // If its last term had decreased, the member would ignore the following announcements.
             final long sent = member.consensus.position();
-            Turns.until(() -> member.send() > sent + 2L * member.consensus.termBufferLength());
+            Turns.rapidlyUntil(() -> member.send() > sent + 2L * member.consensus.termBufferLength());
             announcement.commitPosition(Long.MAX_VALUE);
             Turns.until(() -> member.send() > 0 && member.committed() > CommitGuard.TERM_EVENT_LENGTH);
         }

@@ -144,6 +144,7 @@ final class HolderLossTest extends HolderNodes {
     /** Two of three disks are lost. */
     @Test
     void shouldContinueWithoutAMajorityOfTheHolders() throws Exception {
+        contents = file(LONG_LENGTH);
         final VenationNode first = launch(1, null);
         final Digest root = put(first, contents);
         final List<VenationNode> lost = List.of(

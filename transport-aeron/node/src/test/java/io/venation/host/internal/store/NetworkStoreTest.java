@@ -56,6 +56,7 @@ final class NetworkStoreTest extends HolderNodes {
     @Test
     @Tag("slow")
     void shouldReadAFileThatAnotherNodeHasStored() throws Exception {
+        contents = file(LONG_LENGTH);
         final VenationNode first = launch(1, null);
         final Digest root = put(first, contents);
         assertEquals(Set.of(root), first.cam().roots().keySet());

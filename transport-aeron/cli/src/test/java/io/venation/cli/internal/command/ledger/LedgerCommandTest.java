@@ -243,7 +243,6 @@ final class LedgerCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldPrintChanges() throws Exception {
         final String address = address();
         final VenationNode node = launch("a", address, true);
@@ -421,7 +420,6 @@ final class LedgerCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldRecoverMembersThatTrustNobody() throws Exception {
         final List<VenationNode> all = new ArrayList<>();
         for (final String name : List.of("a", "b", "c", "d", "e", "f")) {

@@ -305,7 +305,9 @@ final class LinkCommandTest {
             assertTrue(status.out().matches("(?s).*site-b +streaming +3 +0 frames .*"), status::toString);
             sink.interrupt();
             source.waitFor(() -> link("status", journal()).out().contains("unreachable"));
-            source.interrupt();
+            source.signal("TERM");
+            assertEquals(143, source.outcome().exitCode());
+            assertEquals(0, source.driverDirectories(), "shared memory remains");
             assertFails(1, "is a copy of a stream from another site", link("write", copy));
             assertEquals(0, link("write", copy, "--take-over").exitCode());
             assertEquals(0, link("write", copy).exitCode());

@@ -208,7 +208,6 @@ final class NodeCommandTest {
     }
 
     @Test
-    @Tag("slow")
     void shouldRemoveANode() throws Exception {
         startBoth();
         assertFails("no node has this address or id", node("remove", "a", "127.0.0.1:1"));

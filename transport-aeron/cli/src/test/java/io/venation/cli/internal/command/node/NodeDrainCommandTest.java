@@ -22,14 +22,12 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Drains a node of a network, which runs in this process. */
 @Timeout(180)
-@Tag("slow")
 final class NodeDrainCommandTest {
     private static final int PORT_COUNT = 5;
 
