@@ -15,8 +15,6 @@
     <!-- no other project uses this module -->
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- Many of these tests run for a fixed time. -->
-    <test.processes>${test.transport.processes}</test.processes>
   </properties>
 
   <dependencies>

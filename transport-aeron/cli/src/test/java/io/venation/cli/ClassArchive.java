@@ -99,7 +99,6 @@ final class ClassArchive {
                 directory.resolve("work").toString()));
         options.add("-XX:AOTCache=" + cache);
         options.addAll(TriedNode.COMPILE_ON_DEMAND);
-        options.add("-XX:CompileThresholdScaling=5"); // most methods of a short process do not repay their compilation
         options.add("-XX:ArchiveRelocationMode=0"); // maps the cache without rewriting its addresses
         // A driver then has 8,192 counters. With the default number, each driver would touch 40 MiB at its start.
         options.add("-Daeron.counters.buffer.length=1m");
