@@ -30,8 +30,8 @@ final class ReadmeTest {
         final List<String> commands = (page("README.md") + page(TOUR))
                 .lines()
                 .filter(line -> line.startsWith("    ./venation ") || line.startsWith("    kill "))
-                .filter(line -> !line.startsWith(
-                        "    ./venation bench ")) // they take minutes; other tests run short versions
+                .filter(line ->
+                        !line.startsWith("    ./venation bench ")) // they take minutes; other tests run short versions
                 .map(String::strip)
                 .distinct()
                 .toList();
