@@ -45,6 +45,7 @@ final class BoundariesTest {
             "receipt",
             "seal",
             "flow",
+            "message",
             "ring",
             "store",
             "journal",

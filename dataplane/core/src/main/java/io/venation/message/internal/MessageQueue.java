@@ -1,0 +1,144 @@
+package io.venation.message.internal;
+
+import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import org.agrona.BitUtil;
+import org.agrona.BufferUtil;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.ControlledMessageHandler;
+import org.agrona.concurrent.ControlledMessageHandler.Action;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
+import org.agrona.concurrent.ringbuffer.RecordDescriptor;
+import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
+
+/**
+ * Orders the messages of many threads for one encoder, in Agrona's ring. A message that is too long for the ring waits in one of two
+ * side buffers, which grow on demand. So an idle stream does not hold memory for its longest possible message.
+ *
+ * <pre>
+ *   record of type IN_RING   position i64, message
+ *   record of type ASIDE     position i64, side buffer i32, length i32
+ * </pre>
+ */
+final class MessageQueue {
+    private static final int IN_RING = 1;
+    private static final int ASIDE = 2;
+    private static final int MESSAGE_OFFSET = 8;
+    private static final int SIDE_OFFSET = 8;
+    private static final int LENGTH_OFFSET = 12;
+    private static final int ASIDE_LENGTH = 16;
+
+    private final UnsafeBuffer records;
+    private final ManyToOneRingBuffer ring;
+    private final int ringLimit;
+    private final UnsafeBuffer[] sides = {new UnsafeBuffer(0, 0), new UnsafeBuffer(0, 0)};
+    private final AtomicIntegerArray sideUsers = new AtomicIntegerArray(sides.length);
+    private final MessageEncoder encoder;
+    private final ControlledMessageHandler onRecord = this::onRecord;
+    private boolean isBatchFull;
+
+    MessageQueue(final int capacity, final MessageEncoder encoder) {
+        this.encoder = encoder;
+        records = new UnsafeBuffer(BufferUtil.allocateDirectAligned(capacity + RingBufferDescriptor.TRAILER_LENGTH, 64));
+        ring = new ManyToOneRingBuffer(records);
+        ringLimit = ring.maxMsgLength() - MESSAGE_OFFSET;
+    }
+
+    /** Returns the index of a new record, or a negative number if the queue is full. A success is a full memory fence. */
+    int claim(final int length, final long position) {
+        final int index = length <= ringLimit ? ring.tryClaim(IN_RING, MESSAGE_OFFSET + length) : claimAside(length);
+        if (index >= 0) {
+            records.putLong(index, position);
+        }
+        return index;
+    }
+
+    private int claimAside(final int length) {
+        for (int side = 0; side < sides.length; side++) {
+            if (sideUsers.get(side) == 0 && sideUsers.compareAndSet(side, 0, 1)) {
+                return claimWith(side, length);
+            }
+        }
+        return -1;
+    }
+
+    private int claimWith(final int side, final int length) {
+        int index = -1;
+        try {
+            if (sides[side].capacity() < length) {
+                final ByteBuffer outgrown = sides[side].byteBuffer();
+                sides[side].wrap(ByteBuffer.allocateDirect(BitUtil.findNextPositivePowerOfTwo(length)));
+                BufferUtil.free(outgrown);
+            }
+            index = ring.tryClaim(ASIDE, ASIDE_LENGTH);
+        } finally {
+            if (index < 0) {
+                sideUsers.set(side, 0);
+            }
+        }
+        if (index >= 0) {
+            records.putInt(index + SIDE_OFFSET, side);
+            records.putInt(index + LENGTH_OFFSET, length);
+        }
+        return index;
+    }
+
+    /** Returns the buffer into which the caller writes a claimed message. */
+    UnsafeBuffer buffer(final int index, final int length) {
+        return length <= ringLimit ? records : sides[records.getInt(index + SIDE_OFFSET)];
+    }
+
+    int offset(final int index, final int length) {
+        return length <= ringLimit ? index + MESSAGE_OFFSET : 0;
+    }
+
+    /** Returns the position of an open claim in the ring. The reader cannot pass the claim, so it is less than one lap behind. */
+    long ticket(final int index) {
+        final long head = ring.consumerPosition();
+        return head + ((index - head) & (ring.capacity() - 1));
+    }
+
+    void commit(final int index) {
+        ring.commit(index);
+    }
+
+    void abort(final int index) {
+        if (records.getInt(RecordDescriptor.typeOffset(index - RecordDescriptor.HEADER_LENGTH)) == ASIDE) {
+            sideUsers.set(records.getInt(index + SIDE_OFFSET), 0);
+        }
+        ring.abort(index);
+    }
+
+    /** Returns whether the queue has neither messages nor open claims. */
+    boolean isEmpty() {
+        return ring.size() == 0;
+    }
+
+    /** Moves messages to the encoder until its batch is full. Returns a ticket up to which all messages are packed. One thread at a time. */
+    long drain() {
+        isBatchFull = false;
+        ring.controlledRead(onRecord);
+        if (!isBatchFull && (ring.consumerPosition() & (ring.capacity() - 1)) == 0) {
+            ring.controlledRead(onRecord); // a read stops at the end of the buffer
+        }
+        return ring.consumerPosition();
+    }
+
+    private Action onRecord(final int type, final MutableDirectBuffer buffer, final int index, final int length) {
+        final long position = buffer.getLong(index);
+        if (type == IN_RING) {
+            if (encoder.add(buffer, index + MESSAGE_OFFSET, length - MESSAGE_OFFSET, position)) {
+                return Action.CONTINUE;
+            }
+        } else {
+            final int side = buffer.getInt(index + SIDE_OFFSET);
+            if (encoder.add(sides[side], 0, buffer.getInt(index + LENGTH_OFFSET), position)) {
+                sideUsers.set(side, 0);
+                return Action.CONTINUE;
+            }
+        }
+        isBatchFull = true;
+        return Action.ABORT;
+    }
+}

@@ -1,0 +1,254 @@
+package io.venation.message.internal;
+
+import io.venation.message.MessageClaim;
+import io.venation.seal.ResultCode;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Queues the messages of any threads, and passes them to an outlet in sealed frames.
+ *
+ * <p>A frame never waits for more messages. Frames fill because messages queue up while the previous batch is sent. One thread at a
+ * time sends:
+ *
+ * <ul>
+ *   <li>The offering thread sends a lone message itself, which saves the hand-over to another thread. A message is lone if the stream
+ *       has been idle for half as long as its last batch took. The offering thread also sends if the queue is full.
+ *   <li>Otherwise the sender becomes <i>scheduled</i>, and an agent calls {@link #doWork} until the queue is empty.
+ * </ul>
+ *
+ * <p>No message is forgotten: an offer reads {@code isScheduled} after its claim, and {@link #doWork} looks for claims after it has
+ * cleared that flag. The same order holds for {@code isClosed}.
+ */
+public final class MessageSender {
+    /**
+     * Contains the settings of a sender.
+     *
+     * @param maxLength    bytes of the longest message.
+     * @param queueLength  bytes of the queue, a power of two.
+     * @param sendsInOffer whether offering threads may call the outlet. Use false if the outlet can block.
+     * @param nanoClock    tells lone messages from bursts.
+     * @param epochClock   gives the frames their time.
+     */
+    public record Options(int maxLength, int queueLength, boolean sendsInOffer, NanoClock nanoClock, EpochClock epochClock) {}
+
+    /** A batch can take very long if its thread is preempted. */
+    private static final long BURST_LIMIT_NS = 20_000;
+
+    private final MessageEncoder encoder;
+    private final MessageQueue queue;
+    private final FrameOutlet outlet;
+    private final Options options;
+    private final Runnable wakeAgent;
+    private final MessageClaim.Owner claims = this::end;
+    private final AtomicBoolean isSending = new AtomicBoolean();
+    private volatile boolean isScheduled;
+    private volatile boolean isClosed;
+    /** A message before this time belongs to a burst. */
+    private volatile long burstEndNs;
+
+    // guarded by isSending
+    private boolean isStopped;
+    private boolean hasFailed;
+    private int sealedCount;
+    private int sentCount;
+    private long packedTicket;
+
+    /** Creates a sender. It runs {@code wakeAgent} on any thread after it has become {@linkplain #isScheduled scheduled}. */
+    public MessageSender(final MessageEncoder encoder, final FrameOutlet outlet, final Options options, final Runnable wakeAgent) {
+        this.encoder = encoder;
+        this.outlet = outlet;
+        this.options = options;
+        this.wakeAgent = wakeAgent;
+        queue = new MessageQueue(options.queueLength(), encoder);
+        burstEndNs = options.nanoClock().nanoTime();
+    }
+
+    /** Implements {@link io.venation.message.MessagePublisher#offer}. The position is ≥ 0, or {@link MessageLayout#NO_POSITION}. */
+    public long offer(final DirectBuffer buffer, final int offset, final int length, final long position) {
+        check(length, position);
+        Objects.checkFromIndexSize(offset, length, buffer.capacity());
+        final int index = claim(length, position);
+        if (index < 0) {
+            return index;
+        }
+        final long ticket = queue.ticket(index);
+        queue.buffer(index, length).putBytes(queue.offset(index, length), buffer, offset, length);
+        end(index, true);
+        return ticket;
+    }
+
+    /** Implements {@link io.venation.message.MessagePublisher#tryClaim}, with a position as in {@link #offer}. */
+    public long tryClaim(final int length, final MessageClaim claim, final long position) {
+        check(length, position);
+        if (claim.isOpen()) {
+            throw new IllegalStateException("the claim is open: commit or abort it first");
+        }
+        final int index = claim(length, position);
+        if (index < 0) {
+            return index;
+        }
+        claim.open(claims, index, queue.buffer(index, length), queue.offset(index, length), length);
+        return queue.ticket(index);
+    }
+
+    private void check(final int length, final long position) {
+        if (length < 0 || length > options.maxLength()) {
+            throw new IllegalArgumentException("length=" + length + ": must be 0.." + options.maxLength());
+        }
+        if (position < MessageLayout.NO_POSITION) {
+            throw new IllegalArgumentException("position=" + position + ": must be ≥ 0");
+        }
+    }
+
+    private int claim(final int length, final long position) {
+        final long state = isClosed ? ResultCode.CLOSED : outlet.state();
+        if (state < 0) {
+            return (int) state;
+        }
+        int index = queue.claim(length, position);
+        if (index < 0 && options.sendsInOffer() && doWork() > 0) {
+            index = queue.claim(length, position);
+        }
+        if (index < 0) {
+            return (int) ResultCode.BACK_PRESSURED;
+        }
+        if (isClosed) {
+            end(index, false);
+            return (int) ResultCode.CLOSED;
+        }
+        return index;
+    }
+
+    private void end(final int index, final boolean isCommitted) {
+        if (isCommitted) {
+            queue.commit(index);
+        } else {
+            queue.abort(index);
+        }
+        if (!isScheduled) {
+            dispatch();
+        }
+    }
+
+    private void dispatch() {
+        if (options.sendsInOffer() && options.nanoClock().nanoTime() - burstEndNs >= 0 && tryLock()) {
+            sendAndUnlock();
+        } else {
+            schedule();
+        }
+    }
+
+    private void schedule() {
+        isScheduled = true;
+        wakeAgent.run();
+    }
+
+    /** Returns whether the sender needs calls of {@link #doWork}. Any thread. */
+    public boolean isScheduled() {
+        return isScheduled;
+    }
+
+    /**
+     * Sends one batch, unless another thread is sending. If the outlet throws, the sender stops. Any thread.
+     *
+     * @return the number of frames that the outlet has taken.
+     */
+    public int doWork() {
+        return (isScheduled || !queue.isEmpty()) && tryLock() ? sendAndUnlock() : 0;
+    }
+
+    private boolean tryLock() {
+        return !isSending.get() && isSending.compareAndSet(false, true);
+    }
+
+    private void lock() {
+        while (!tryLock()) {
+            Thread.yield();
+        }
+    }
+
+    private int sendAndUnlock() {
+        try {
+            if (isStopped) {
+                isScheduled = false;
+                return 0;
+            }
+            final int count = send();
+            if (isScheduled && isEmpty()) {
+                isScheduled = false;
+            }
+            if (!isScheduled && !isEmpty()) {
+                schedule();
+            }
+            return count;
+        } catch (final RuntimeException | Error e) {
+            isClosed = true;
+            isStopped = true;
+            hasFailed = true;
+            throw e;
+        } finally {
+            isSending.setRelease(false);
+        }
+    }
+
+    private int send() {
+        final long startNs = options.nanoClock().nanoTime();
+        if (sentCount == sealedCount) {
+            packedTicket = queue.drain();
+            sealedCount = encoder.seal(options.epochClock().time());
+            sentCount = 0;
+        }
+        final int count = sealedCount == 0 ? 0 : outlet.append(encoder.address(sentCount), sealedCount - sentCount);
+        sentCount += count;
+        if (sentCount == sealedCount) {
+            outlet.onSent(packedTicket);
+        }
+        final long endNs = options.nanoClock().nanoTime();
+        burstEndNs = endNs + Math.min(BURST_LIMIT_NS, (endNs - startNs) / 2);
+        return count;
+    }
+
+    private boolean isEmpty() {
+        return sentCount == sealedCount && queue.isEmpty();
+    }
+
+    /** Refuses further messages. The accepted ones are still sent. Any thread. */
+    public void closeInput() {
+        isClosed = true;
+    }
+
+    /** Returns whether the sender refuses all messages, after {@link #closeInput}, {@link #stop} or an error. Any thread. */
+    public boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Returns whether {@link #doWork} still has to send messages or open claims. Any thread. */
+    public boolean hasBacklog() {
+        lock();
+        try {
+            return !isStopped && !isEmpty();
+        } finally {
+            isSending.setRelease(false);
+        }
+    }
+
+    /**
+     * Closes the input, and waits for a thread that is sending. The outlet is not called afterwards. Any thread.
+     *
+     * @return whether the outlet has taken all accepted messages.
+     */
+    public boolean stop() {
+        closeInput();
+        lock();
+        try {
+            isStopped = true;
+            return !hasFailed && isEmpty();
+        } finally {
+            isSending.setRelease(false);
+        }
+    }
+}

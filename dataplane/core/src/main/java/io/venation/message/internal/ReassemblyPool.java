@@ -1,0 +1,69 @@
+package io.venation.message.internal;
+
+import io.venation.message.MessageLimits;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.BitUtil;
+import org.agrona.BufferUtil;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Lends buffers for long messages to the decoders of one receiver, within its limit. A decoder takes the whole length at the start of
+ * a message, so two decoders never wait for each other. One thread.
+ */
+public final class ReassemblyPool {
+    private final MessageLimits limits;
+    private final List<UnsafeBuffer> spare = new ArrayList<>();
+    private long allocatedLength;
+    private long lentLength;
+
+    /** Creates a pool without buffers. */
+    public ReassemblyPool(final MessageLimits limits) {
+        this.limits = limits;
+    }
+
+    int maxLength() {
+        return limits.maxLength();
+    }
+
+    /** Returns the bytes of all buffers. */
+    long allocatedLength() {
+        return allocatedLength;
+    }
+
+    /** Returns a buffer of at least this length, or null if other messages use the memory. */
+    UnsafeBuffer take(final int length) {
+        final int capacity = Math.min(maxLength(), BitUtil.findNextPositivePowerOfTwo(length));
+        int best = -1;
+        for (int i = 0; i < spare.size(); i++) {
+            final int candidate = spare.get(i).capacity();
+            if (candidate >= capacity && (best < 0 || candidate < spare.get(best).capacity())) {
+                best = i;
+            }
+        }
+        if (best < 0 && lentLength + capacity > limits.reassemblyLength()) {
+            return null;
+        }
+        final UnsafeBuffer buffer = best < 0 ? allocate(capacity) : spare.remove(best);
+        lentLength += buffer.capacity();
+        return buffer;
+    }
+
+    private UnsafeBuffer allocate(final int capacity) {
+        while (allocatedLength + capacity > limits.reassemblyLength()) {
+            final UnsafeBuffer freed = spare.removeLast();
+            allocatedLength -= freed.capacity();
+            BufferUtil.free(freed);
+            freed.wrap(0, 0); // a handler can have kept it by mistake
+        }
+        final UnsafeBuffer buffer = new UnsafeBuffer(ByteBuffer.allocateDirect(capacity));
+        allocatedLength += capacity;
+        return buffer;
+    }
+
+    void giveBack(final UnsafeBuffer buffer) {
+        lentLength -= buffer.capacity();
+        spare.add(buffer);
+    }
+}

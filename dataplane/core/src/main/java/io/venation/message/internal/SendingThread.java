@@ -1,0 +1,111 @@
+package io.venation.message.internal;
+
+import java.util.Arrays;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.ErrorHandler;
+
+/**
+ * Runs {@link MessageSender#doWork} for the senders that are scheduled. It uses no processor time while they are idle.
+ *
+ * <p>Right after work, the thread takes a few of the system's shortest sleeps, and is not woken. If each message of a burst woke it,
+ * it could take the core of the offering thread for each message, and frames would not fill.
+ */
+public final class SendingThread implements AutoCloseable {
+    private static final int NAP_COUNT = 8;
+    private static final long RETRY_NS = 1_000_000;
+
+    private final Thread thread;
+    private final ErrorHandler errorHandler;
+    private volatile MessageSender[] senders = {};
+    private volatile boolean needsWaking;
+    private volatile boolean isClosed;
+
+    /** Prepares a daemon thread, which starts with the first sender. The handler gets the errors of outlets. */
+    public SendingThread(final String name, final ErrorHandler errorHandler) {
+        this.errorHandler = errorHandler;
+        thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
+    }
+
+    /** Creates a sender that this thread serves. */
+    public synchronized MessageSender add(final MessageEncoder encoder, final FrameOutlet outlet, final MessageSender.Options options) {
+        final MessageSender sender = new MessageSender(encoder, outlet, options, this::wake);
+        final MessageSender[] more = Arrays.copyOf(senders, senders.length + 1);
+        more[more.length - 1] = sender;
+        senders = more;
+        if (thread.getState() == Thread.State.NEW) {
+            thread.start();
+        }
+        return sender;
+    }
+
+    /** Stops serving a sender. */
+    public synchronized void remove(final MessageSender sender) {
+        senders = Arrays.stream(senders).filter(other -> !other.equals(sender)).toArray(MessageSender[]::new);
+    }
+
+    private void wake() {
+        if (needsWaking) {
+            needsWaking = false;
+            LockSupport.unpark(thread);
+        }
+    }
+
+    private void run() {
+        int napCount = NAP_COUNT;
+        while (!isClosed) {
+            if (doWork() > 0) {
+                napCount = 0;
+            } else if (napCount < NAP_COUNT) {
+                napCount++;
+                LockSupport.parkNanos(1);
+            } else if (!needsWaking) {
+                needsWaking = true; // the next turn finds a sender that has missed this
+            } else {
+                sleep();
+            }
+            if (napCount == 0 && needsWaking) {
+                needsWaking = false;
+            }
+        }
+    }
+
+    private int doWork() {
+        int work = 0;
+        for (final MessageSender sender : senders) {
+            try {
+                work += sender.isScheduled() ? sender.doWork() : 0;
+            } catch (final Throwable t) {
+                errorHandler.onError(t);
+            }
+        }
+        return work;
+    }
+
+    private void sleep() {
+        for (final MessageSender sender : senders) {
+            if (sender.isScheduled()) { // its outlet is full, or a claim is open
+                LockSupport.parkNanos(RETRY_NS);
+                return;
+            }
+        }
+        LockSupport.park();
+    }
+
+    /** Ends the thread, and waits for it even if the caller is interrupted. Messages that are still queued stay in their senders. */
+    @Override
+    public void close() {
+        isClosed = true;
+        LockSupport.unpark(thread);
+        boolean isInterrupted = false;
+        while (thread.isAlive() && !thread.equals(Thread.currentThread())) {
+            try {
+                thread.join();
+            } catch (final InterruptedException e) {
+                isInterrupted = true;
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
