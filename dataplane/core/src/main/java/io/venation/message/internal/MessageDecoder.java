@@ -104,7 +104,8 @@ public final class MessageDecoder implements MessageHeader {
     /** Takes the fragment of a frame, if it has one. Returns false if the pool has no memory. */
     private boolean beginFrame(final long address) {
         final boolean isContinuation = MessageLayout.earlierFrames(address) > 0;
-        if (isContinuous && (MessageLayout.firstNumber(address) != number || (isContinuation && !isNextFragment(address)))) {
+        if (isContinuous
+                && (MessageLayout.firstNumber(address) != number || (isContinuation && !isNextFragment(address)))) {
             lose(MessageLoss.MISSING_FRAMES);
         }
         if (!isContinuation) {

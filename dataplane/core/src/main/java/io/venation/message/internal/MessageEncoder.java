@@ -18,7 +18,8 @@ public final class MessageEncoder {
     /** The largest number of frames in a batch. They fill all lanes of a kernel. */
     public static final int BATCH_LIMIT = 16;
 
-    private final UnsafeBuffer frames = new UnsafeBuffer(BufferUtil.allocateDirectAligned(BATCH_LIMIT * SealedFrameLayout.STRIDE, 64));
+    private final UnsafeBuffer frames =
+            new UnsafeBuffer(BufferUtil.allocateDirectAligned(BATCH_LIMIT * SealedFrameLayout.STRIDE, 64));
     private final int[] payloadLengths = new int[BATCH_LIMIT];
     private final FrameSealer sealer;
     private long sequence;

@@ -67,7 +67,11 @@ public final class MessageLayout {
         if (hasFragment(frame)) {
             final int length = messageLength(frame);
             final int start = messageOffset(frame);
-            if (length <= WHOLE_LIMIT || length > MessageLimits.LENGTH_LIMIT || start < 0 || start >= length || start % FRAGMENT_LIMIT != 0) {
+            if (length <= WHOLE_LIMIT
+                    || length > MessageLimits.LENGTH_LIMIT
+                    || start < 0
+                    || start >= length
+                    || start % FRAGMENT_LIMIT != 0) {
                 return false;
             }
             offset = FRAGMENT_OFFSET + fragmentLength(frame);

@@ -40,7 +40,8 @@ final class MessageQueue {
 
     MessageQueue(final int capacity, final MessageEncoder encoder) {
         this.encoder = encoder;
-        records = new UnsafeBuffer(BufferUtil.allocateDirectAligned(capacity + RingBufferDescriptor.TRAILER_LENGTH, 64));
+        records =
+                new UnsafeBuffer(BufferUtil.allocateDirectAligned(capacity + RingBufferDescriptor.TRAILER_LENGTH, 64));
         ring = new ManyToOneRingBuffer(records);
         ringLimit = ring.maxMsgLength() - MESSAGE_OFFSET;
     }

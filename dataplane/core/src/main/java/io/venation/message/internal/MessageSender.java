@@ -33,7 +33,8 @@ public final class MessageSender {
      * @param nanoClock    tells lone messages from bursts.
      * @param epochClock   gives the frames their time.
      */
-    public record Options(int maxLength, int queueLength, boolean sendsInOffer, NanoClock nanoClock, EpochClock epochClock) {}
+    public record Options(
+            int maxLength, int queueLength, boolean sendsInOffer, NanoClock nanoClock, EpochClock epochClock) {}
 
     /** A batch can take very long if its thread is preempted. */
     private static final long BURST_LIMIT_NS = 20_000;
@@ -58,7 +59,8 @@ public final class MessageSender {
     private long packedTicket;
 
     /** Creates a sender. It runs {@code wakeAgent} on any thread after it has become {@linkplain #isScheduled scheduled}. */
-    public MessageSender(final MessageEncoder encoder, final FrameOutlet outlet, final Options options, final Runnable wakeAgent) {
+    public MessageSender(
+            final MessageEncoder encoder, final FrameOutlet outlet, final Options options, final Runnable wakeAgent) {
         this.encoder = encoder;
         this.outlet = outlet;
         this.options = options;

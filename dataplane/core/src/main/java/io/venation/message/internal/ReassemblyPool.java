@@ -38,7 +38,8 @@ public final class ReassemblyPool {
         int best = -1;
         for (int i = 0; i < spare.size(); i++) {
             final int candidate = spare.get(i).capacity();
-            if (candidate >= capacity && (best < 0 || candidate < spare.get(best).capacity())) {
+            if (candidate >= capacity
+                    && (best < 0 || candidate < spare.get(best).capacity())) {
                 best = i;
             }
         }

@@ -27,7 +27,8 @@ public final class SendingThread implements AutoCloseable {
     }
 
     /** Creates a sender that this thread serves. */
-    public synchronized MessageSender add(final MessageEncoder encoder, final FrameOutlet outlet, final MessageSender.Options options) {
+    public synchronized MessageSender add(
+            final MessageEncoder encoder, final FrameOutlet outlet, final MessageSender.Options options) {
         final MessageSender sender = new MessageSender(encoder, outlet, options, this::wake);
         final MessageSender[] more = Arrays.copyOf(senders, senders.length + 1);
         more[more.length - 1] = sender;

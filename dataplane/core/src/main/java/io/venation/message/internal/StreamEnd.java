@@ -16,6 +16,10 @@ public record StreamEnd(long sequence, long number, long position, long timeMs) 
 
     /** Returns the end after a {@linkplain MessageLayout#isValid valid} frame with the given sequence. */
     public static StreamEnd after(final long frame, final long sequence) {
-        return new StreamEnd(sequence + 1, MessageLayout.nextNumber(frame), MessageLayout.position(frame), MessageLayout.timeMs(frame));
+        return new StreamEnd(
+                sequence + 1,
+                MessageLayout.nextNumber(frame),
+                MessageLayout.position(frame),
+                MessageLayout.timeMs(frame));
     }
 }

@@ -21,7 +21,9 @@ public final class ShortFrames {
      * @return false if the length is not the one in the receipt. Nothing is written then.
      */
     public static boolean restore(final long address, final int length) {
-        if (length < SealedFrameLayout.FRAME_OFFSET || length > SealedFrameLayout.LENGTH || payloadLength(address) != length - SealedFrameLayout.FRAME_OFFSET) {
+        if (length < SealedFrameLayout.FRAME_OFFSET
+                || length > SealedFrameLayout.LENGTH
+                || payloadLength(address) != length - SealedFrameLayout.FRAME_OFFSET) {
             return false;
         }
         OffHeap.zero(address + length, SealedFrameLayout.LENGTH - length);
