@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Passes the bytes of attackers to the decoders of datagrams, connections, sessions and statements. Each build replays the inputs in {@code src/test/corpus}.
+ * Passes the bytes of attackers to the decoders of datagrams, connections, sessions, messages and statements. Each build replays the inputs in {@code src/test/corpus}.
  * With {@code -Plong}, Jazzer searches for inputs that reach other code or fail, and adds them to the corpus.
  *
  * <p>{@link #main} adds recorded conversations to the corpus, for example after a change of a schema.
@@ -55,6 +55,13 @@ public final class FuzzTest {
             @Override
             Target open(final Path folder) throws IOException {
                 return new HostilePeer(folder);
+            }
+        },
+        /** Messages in frames, from such a machine. */
+        MESSAGES {
+            @Override
+            Target open(final Path folder) {
+                return new HostileMessages()::decode;
             }
         },
         /** Signed statements about a journal, from such a machine. */
@@ -107,6 +114,16 @@ public final class FuzzTest {
                     throw new AssertionError(input.toString(), e);
                 }
             }
+        }
+    }
+
+    @Test
+    void shouldDeliverTheGenuineMessagesOfTheCorpus() throws IOException {
+        for (final String name : List.of("short", "long")) {
+            assertEquals(
+                    2,
+                    new HostileMessages()
+                            .decode(Files.readAllBytes(Decoder.MESSAGES.corpus().resolve(name))));
         }
     }
 

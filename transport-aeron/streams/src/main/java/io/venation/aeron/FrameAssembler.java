@@ -5,6 +5,7 @@ import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.seal.internal.ShortFrames;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -27,6 +28,12 @@ final class FrameAssembler {
     private int brokenCount;
     /** Bytes of the next frame that have arrived, or -1 if none has begun. */
     private int partialLength = -1;
+
+    private final boolean acceptsShortFrames;
+
+    FrameAssembler(final boolean acceptsShortFrames) {
+        this.acceptsShortFrames = acceptsShortFrames;
+    }
 
     /**
      * Reassembles frames and overwrites the previous ones. Stops after a message that is no frame.
@@ -67,7 +74,9 @@ final class FrameAssembler {
         positions[frameCount] = position;
         partialLength += length;
         if ((flags & FrameDescriptor.END_FRAG_FLAG) != 0) {
-            if (partialLength == SealedFrameLayout.LENGTH) {
+            final long address = buffer.addressOffset() + frameCount * STRIDE + HEADER_LENGTH;
+            if (partialLength == SealedFrameLayout.LENGTH
+                    || (acceptsShortFrames && ShortFrames.restore(address, partialLength))) {
                 frameCount++;
             } else {
                 brokenPositions[brokenCount++] = position;

@@ -21,10 +21,10 @@ public final class FrameBlock {
     private int receiptStride;
     private long position;
 
-    FrameBlock(final int capacity) {
+    FrameBlock(final int capacity, final int sessionId) {
         frames = new FrameView[capacity];
         byteBuffers = new ByteBuffer[capacity];
-        Arrays.setAll(frames, i -> new FrameView());
+        Arrays.setAll(frames, i -> new FrameView(sessionId));
     }
 
     void wrap(

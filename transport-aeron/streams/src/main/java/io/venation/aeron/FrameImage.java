@@ -41,6 +41,16 @@ public final class FrameImage {
     private static final int STRIDE = SealedFrameLayout.STRIDE;
     private static final int HEADER_LENGTH = SealedFrameLayout.HEADER_LENGTH;
 
+    /** Tells how frames get from the term to the verifier. */
+    enum Intake {
+        /** They stay in the term, unless they are fragmented. */
+        IN_PLACE,
+        /** They are copied, because the term can change after the verification. */
+        COPIED,
+        /** They are copied, and can arrive without their zeroes. */
+        SHORT
+    }
+
     private final Image image;
     private final VerifyMode mode;
     private final boolean onLink;
@@ -53,8 +63,8 @@ public final class FrameImage {
     private final BlockHandler onBlock = this::onBlock;
     private final FragmentHandler onMessage = this::onMessage;
 
-    private final FrameView frame = new FrameView();
-    private final FrameBlock block = new FrameBlock(BATCH_LIMIT);
+    private final FrameView frame;
+    private final FrameBlock block;
     private final ReceiptFlyweight receipt = new ReceiptFlyweight();
 
     /** The sequence that the next frame must have, or {@link FrameVerifier#ANY_SEQUENCE}. */
@@ -97,7 +107,7 @@ public final class FrameImage {
                 image,
                 verifiers,
                 VerifyMode.EAGER,
-                false,
+                Intake.IN_PLACE,
                 true,
                 true,
                 firstSequence,
@@ -108,7 +118,6 @@ public final class FrameImage {
     /**
      * Reads one image.
      *
-     * @param isCopied   whether to copy frames before their verification, because the term can change afterwards.
      * @param isNumbered whether sequences must be consecutive. If {@code firstSequence} is {@link
      *     FrameVerifier#ANY_SEQUENCE}, the first valid frame sets the expected sequence.
      */
@@ -116,7 +125,7 @@ public final class FrameImage {
             final Image image,
             final Supplier<FrameVerifier> verifiers,
             final VerifyMode mode,
-            final boolean isCopied,
+            final Intake intake,
             final boolean onLink,
             final boolean isNumbered,
             final long firstSequence,
@@ -128,7 +137,11 @@ public final class FrameImage {
         this.isNumbered = isNumbered;
         this.nextSequence = firstSequence;
         this.counters = counters;
-        assembler = image.mtuLength() >= STRIDE && !isCopied ? null : new FrameAssembler();
+        frame = new FrameView(image.sessionId());
+        block = new FrameBlock(BATCH_LIMIT, image.sessionId());
+        assembler = image.mtuLength() >= STRIDE && intake == Intake.IN_PLACE
+                ? null
+                : new FrameAssembler(intake == Intake.SHORT);
         inlineRun = new FrameRun(mode == VerifyMode.EAGER ? verifiers.get() : null);
         run = inlineRun;
         ahead = pool == null || assembler != null || mode != VerifyMode.EAGER
@@ -309,6 +322,10 @@ public final class FrameImage {
      */
     public boolean isClosed() {
         return image.isClosed();
+    }
+
+    int sessionId() {
+        return image.sessionId();
     }
 
     boolean isOf(final Image other) {

@@ -37,8 +37,13 @@ public final class FrameSubscription implements AutoCloseable {
     private int roundRobinIndex;
     private final OwnerThread owner = new OwnerThread();
 
-    private interface Poller {
+    interface Poller {
         int poll(FrameImage image, int limit);
+
+        /** Handles a closed session whose frames are delivered. Returns the number of rejected messages. */
+        default int end(final FrameImage image, final RejectHandler rejects) {
+            return image.abandon(rejects);
+        }
     }
 
     FrameSubscription(
@@ -62,7 +67,7 @@ public final class FrameSubscription implements AutoCloseable {
      */
     public int poll(final FrameHandler handler, final int limit) {
         this.handler = handler;
-        return poll(one, handler, limit);
+        return pollImages(one, handler, limit);
     }
 
     /**
@@ -75,7 +80,7 @@ public final class FrameSubscription implements AutoCloseable {
      */
     public int controlledPoll(final ControlledFrameHandler handler, final int limit) {
         controlledHandler = handler;
-        return poll(controlledOne, handler, limit);
+        return pollImages(controlledOne, handler, limit);
     }
 
     /**
@@ -88,10 +93,10 @@ public final class FrameSubscription implements AutoCloseable {
      */
     public int blockPoll(final FrameBlockHandler handler, final int limit) {
         blockHandler = handler;
-        return poll(block, handler, limit);
+        return pollImages(block, handler, limit);
     }
 
-    private int poll(final Poller poller, final RejectHandler rejects, final int limit) {
+    int pollImages(final Poller poller, final RejectHandler rejects, final int limit) {
         assert owner.check();
         if (limit < 1) {
             throw new IllegalArgumentException("limit=" + limit + ": must be ≥ 1");
@@ -116,7 +121,7 @@ public final class FrameSubscription implements AutoCloseable {
             if (image.isDrained()) {
                 leaving.removeFirst();
                 try {
-                    count += image.abandon(rejects);
+                    count += poller.end(image, rejects);
                 } finally {
                     image.close();
                 }

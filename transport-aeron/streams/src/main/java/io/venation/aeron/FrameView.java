@@ -27,7 +27,24 @@ public final class FrameView {
     private final MemorySegment[] segments = new MemorySegment[logs.length];
     private int current;
 
-    FrameView() {}
+    private final int sessionId;
+
+    FrameView() {
+        this(0);
+    }
+
+    FrameView(final int sessionId) {
+        this.sessionId = sessionId;
+    }
+
+    /**
+     * Returns which publication has sent a received frame.
+     *
+     * @return its {@link FramePublication#sessionId()}; 0 inside a claim.
+     */
+    public int sessionId() {
+        return sessionId;
+    }
 
     /** Moves to the frame whose 32-byte header starts at an offset of an off-heap buffer. */
     void wrap(final UnsafeBuffer log, final int headerOffset) {

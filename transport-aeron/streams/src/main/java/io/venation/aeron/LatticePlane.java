@@ -10,6 +10,8 @@ import io.aeron.driver.ThreadingMode;
 import io.venation.frame.JvmFlags;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.Kernels;
+import io.venation.message.MessageLossHandler;
+import io.venation.message.internal.SendingThread;
 import io.venation.metrics.Metrics;
 import io.venation.receipt.Suite;
 import io.venation.seal.FrameSealer;
@@ -17,18 +19,21 @@ import io.venation.seal.FrameVerifier;
 import io.venation.security.DatagramKeys;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Opens streams of verified frames. This is the entry point for applications. A plane has one Aeron client and either
+ * Opens streams of verified messages or frames. This is the entry point for applications. A plane has one Aeron client and either
  * its own media driver ({@link #launch}) or a connection to a driver in another process ({@link #connect}).
  *
- * <p>Any thread may add streams. Each stream then belongs to one thread. Stop these threads before {@link #close()}.
+ * <p>Any thread may add streams. Each stream except a {@link MessagePublication} then belongs to one thread. Stop these
+ * threads before {@link #close()}.
  */
 public final class LatticePlane implements AutoCloseable {
     /** Key of a driver's stream counter: registration id i64, session id i32, stream id i32, channel. */
@@ -43,12 +48,15 @@ public final class LatticePlane implements AutoCloseable {
     private final Aeron aeron;
     private final List<FramePublication> publications = new CopyOnWriteArrayList<>();
     private final List<FrameSubscription> subscriptions = new CopyOnWriteArrayList<>();
+    private final List<MessagePublication> messagePublications = new CopyOnWriteArrayList<>();
+    private final SendingThread sending;
     private final Metrics metrics;
 
     private LatticePlane(final PlaneContext context, final EmbeddedDriver driver, final Aeron aeron) {
         this.context = context;
         this.driver = driver;
         this.aeron = aeron;
+        sending = new SendingThread("venation-messages", context.errorHandler());
         metrics = new Metrics(List.of(new CounterMetrics(aeron)));
     }
 
@@ -117,24 +125,52 @@ public final class LatticePlane implements AutoCloseable {
      *     encryption and {@link PlaneContext#isOpen()} is false.
      */
     public synchronized FramePublication addPublication(final String channel, final int streamId) {
+        final FramePublication frames = publish(
+                channel,
+                streamId,
+                (publication, counters) -> new FramePublication(
+                        publication,
+                        sealer(),
+                        context.firstSequence(),
+                        context.profile().batch(),
+                        context.claimDeadlineNs(),
+                        context.nanoClock(),
+                        counters,
+                        sealPool(publication)));
+        publications.removeIf(old -> old.isClosed() && isDrained(old));
+        publications.add(frames);
+        return frames;
+    }
+
+    /**
+     * Opens a stream to send messages on. Seal workers and the claim deadline do not apply to it.
+     *
+     * @param channel  as in {@link #addPublication}.
+     * @param streamId chosen by the application. The stream carries either messages or frames.
+     * @return the publication, for any threads.
+     * @throws IllegalArgumentException as in {@link #addPublication}.
+     */
+    public synchronized MessagePublication addMessagePublication(final String channel, final int streamId) {
+        final MessagePublication messages = publish(
+                channel,
+                streamId,
+                (publication, counters) -> new MessagePublication(publication, sealer(), counters, context, sending));
+        messagePublications.removeIf(old -> old.isClosed() && isDrained(old));
+        messagePublications.add(messages);
+        return messages;
+    }
+
+    private <T> T publish(
+            final String channel,
+            final int streamId,
+            final BiFunction<ExclusivePublication, PublicationCounters, T> opener) {
         requireProtected(channel);
         final ExclusivePublication publication =
                 ChannelKeys.addPublication(aeron, ChannelProfile.publicationChannel(channel, context), streamId);
         try {
             final String stream =
                     "stream " + streamId + " session " + publication.sessionId() + " " + publication.channel();
-            final FramePublication frames = new FramePublication(
-                    publication,
-                    sealer(),
-                    context.firstSequence(),
-                    context.profile().batch(),
-                    context.claimDeadlineNs(),
-                    context.nanoClock(),
-                    new PublicationCounters(aeron, stream),
-                    sealPool(publication));
-            publications.removeIf(old -> old.isClosed() && isDrained(old));
-            publications.add(frames);
-            return frames;
+            return opener.apply(publication, new PublicationCounters(aeron, stream));
         } catch (final RuntimeException e) {
             publication.close();
             throw e;
@@ -167,15 +203,52 @@ public final class LatticePlane implements AutoCloseable {
      *     PlaneContext#isOpen()} is false.
      */
     public synchronized FrameSubscription addSubscription(final String channel, final int streamId) {
+        return subscribe(channel, streamId, false);
+    }
+
+    /**
+     * Opens a stream to receive messages from. {@link PlaneContext#errorHandler()} learns about lost messages, on the polling thread.
+     *
+     * @param channel  as in {@link #addSubscription}.
+     * @param streamId chosen by the application.
+     * @return the subscription, for one thread.
+     * @throws IllegalArgumentException as in {@link #addSubscription}.
+     */
+    public MessageSubscription addMessageSubscription(final String channel, final int streamId) {
+        return addMessageSubscription(
+                channel,
+                streamId,
+                (sessionId, loss) -> context.errorHandler()
+                        .onError(new IllegalStateException(
+                                "streamId=" + streamId + " sessionId=" + sessionId + ": " + loss.sentence())));
+    }
+
+    /**
+     * Opens a stream to receive messages from. The polling thread verifies each frame, in any {@link VerifyMode}.
+     *
+     * @param channel  as in {@link #addSubscription}.
+     * @param streamId chosen by the application.
+     * @param losses   learns about messages that are not delivered.
+     * @return the subscription, for one thread.
+     * @throws IllegalArgumentException as in {@link #addSubscription}.
+     */
+    public synchronized MessageSubscription addMessageSubscription(
+            final String channel, final int streamId, final MessageLossHandler losses) {
+        Objects.requireNonNull(losses, "losses");
+        return new MessageSubscription(subscribe(channel, streamId, true), context, losses);
+    }
+
+    private FrameSubscription subscribe(final String channel, final int streamId, final boolean hasMessages) {
         requireProtected(channel);
         final Subscription subscription =
                 ChannelKeys.addSubscription(aeron, ChannelProfile.subscriptionChannel(channel, context), streamId);
         try {
             final SubscriptionCounters counters =
                     new SubscriptionCounters(aeron, "stream " + streamId + " " + subscription.channel());
-            final VerifyPool pool = context.verifyWorkers() == 0 ? null : new VerifyPool(context.verifyWorkers());
-            final FrameSubscription frames =
-                    new FrameSubscription(subscription, image -> open(image, pool, counters), pool, counters);
+            final VerifyPool pool =
+                    hasMessages || context.verifyWorkers() == 0 ? null : new VerifyPool(context.verifyWorkers());
+            final FrameSubscription frames = new FrameSubscription(
+                    subscription, image -> open(image, hasMessages, pool, counters), pool, counters);
             subscriptions.removeIf(FrameSubscription::isClosed);
             subscriptions.add(frames);
             return frames;
@@ -185,12 +258,14 @@ public final class LatticePlane implements AutoCloseable {
         }
     }
 
-    private FrameImage open(final Image image, final VerifyPool pool, final SubscriptionCounters counters) {
+    private FrameImage open(
+            final Image image, final boolean hasMessages, final VerifyPool pool, final SubscriptionCounters counters) {
+        final FrameImage.Intake intake = isChangeable(image) ? FrameImage.Intake.COPIED : FrameImage.Intake.IN_PLACE;
         return new FrameImage(
                 image,
                 () -> new FrameVerifier(Kernels.select(), context.suite()),
-                context.verifyMode(),
-                isChangeable(image),
+                hasMessages ? VerifyMode.EAGER : context.verifyMode(),
+                hasMessages ? FrameImage.Intake.SHORT : intake,
                 false,
                 context.requiresContinuity(),
                 FrameVerifier.ANY_SEQUENCE,
@@ -262,7 +337,8 @@ public final class LatticePlane implements AutoCloseable {
     /**
      * Closes all streams: first the subscriptions, then the publications, whose open claims are aborted. Before it
      * closes the publications, the method waits until the subscribers on this driver have read all committed frames and
-     * the driver has sent them, at most for {@link PlaneContext#closeTimeoutNs()}.
+     * the driver has sent them, at most for {@link PlaneContext#closeTimeoutNs()}. Accepted messages are sent first. {@link
+     * PlaneContext#errorHandler()} receives the error of {@link MessagePublication#close()}.
      *
      * <p>A driver in this process ends at that point and cannot retransmit frames that the network loses later. If the
      * other end is remote, exchange a last message before you close, or use an external driver.
@@ -282,6 +358,8 @@ public final class LatticePlane implements AutoCloseable {
                 context.errorHandler().onError(t);
             }
         }
+        CloseHelper.closeAll(context.errorHandler(), messagePublications);
+        sending.close();
         awaitDrained();
         CloseHelper.quietCloseAll(publications);
         EmbeddedDriver.closeClient(aeron);
@@ -290,15 +368,22 @@ public final class LatticePlane implements AutoCloseable {
 
     private void awaitDrained() {
         final long deadlineNs = System.nanoTime() + context.closeTimeoutNs();
-        for (final FramePublication publication : publications) {
-            while (!isDrained(publication) && System.nanoTime() - deadlineNs < 0) {
-                LockSupport.parkNanos(DRAIN_PAUSE_NS);
-            }
+        while (!(publications.stream().allMatch(this::isDrained)
+                        && messagePublications.stream().allMatch(this::isDrained))
+                && System.nanoTime() - deadlineNs < 0) {
+            LockSupport.parkNanos(DRAIN_PAUSE_NS);
         }
     }
 
     private boolean isDrained(final FramePublication publication) {
-        final long position = publication.endPosition();
+        return isDrained(publication.sessionId(), publication.streamId(), publication.endPosition());
+    }
+
+    private boolean isDrained(final MessagePublication publication) {
+        return isDrained(publication.sessionId(), publication.streamId(), publication.closedPosition());
+    }
+
+    private boolean isDrained(final int sessionId, final int streamId, final long position) {
         if (position <= 0 || aeron.isClosed()) {
             return true;
         }
@@ -307,8 +392,8 @@ public final class LatticePlane implements AutoCloseable {
             final boolean isReader = typeId == AeronCounters.DRIVER_SUBSCRIBER_POSITION_TYPE_ID
                     || typeId == AeronCounters.DRIVER_SENDER_POSITION_TYPE_ID;
             if (isReader
-                    && keyBuffer.getInt(COUNTER_SESSION_ID_OFFSET) == publication.sessionId()
-                    && keyBuffer.getInt(COUNTER_STREAM_ID_OFFSET) == publication.streamId()) {
+                    && keyBuffer.getInt(COUNTER_SESSION_ID_OFFSET) == sessionId
+                    && keyBuffer.getInt(COUNTER_STREAM_ID_OFFSET) == streamId) {
                 isDrained[0] &= aeron.countersReader().getCounterValue(counterId) >= position;
             }
         });

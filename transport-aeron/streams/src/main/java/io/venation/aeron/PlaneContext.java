@@ -2,6 +2,7 @@ package io.venation.aeron;
 
 import io.aeron.driver.ThreadingMode;
 import io.venation.frame.C768Schedule;
+import io.venation.message.MessageLimits;
 import io.venation.receipt.Suite;
 import io.venation.tuning.ChannelLimits;
 import io.venation.tuning.Profile;
@@ -74,6 +75,7 @@ public sealed class PlaneContext implements Cloneable permits LatticePlane.Conte
     private long claimDeadlineNs = SystemUtil.getDurationInNanos(CLAIM_DEADLINE_PROPERTY, 0);
     private boolean isOpen = Boolean.getBoolean(OPEN_PROPERTY);
     private ReceiveLimits receiveLimits = ReceiveLimits.ofProperties();
+    private MessageLimits messageLimits = MessageLimits.ofProperties();
     private long closeTimeoutNs = SystemUtil.getDurationInNanos(CLOSE_TIMEOUT_PROPERTY, TimeUnit.SECONDS.toNanos(5));
     private ErrorHandler errorHandler = EmbeddedDriver::logError;
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
@@ -472,6 +474,26 @@ public sealed class PlaneContext implements Cloneable permits LatticePlane.Conte
      */
     public PlaneContext receiveLimits(final ReceiveLimits value) {
         receiveLimits = Objects.requireNonNull(value, "receiveLimits");
+        return this;
+    }
+
+    /**
+     * Returns the limits of streams of messages.
+     *
+     * @return by default {@link MessageLimits#ofProperties()}.
+     */
+    public MessageLimits messageLimits() {
+        return messageLimits;
+    }
+
+    /**
+     * Sets {@link #messageLimits()}.
+     *
+     * @param value the limits.
+     * @return this.
+     */
+    public PlaneContext messageLimits(final MessageLimits value) {
+        messageLimits = Objects.requireNonNull(value, "messageLimits");
         return this;
     }
 

@@ -1,0 +1,201 @@
+package io.venation.aeron;
+
+import io.aeron.logbuffer.ControlledFragmentHandler.Action;
+import io.venation.message.ControlledMessageHandler;
+import io.venation.message.MessageHandler;
+import io.venation.message.MessageLimits;
+import io.venation.message.MessageLoss;
+import io.venation.message.MessageLossHandler;
+import io.venation.message.internal.Delivery;
+import io.venation.message.internal.MessageDecoder;
+import io.venation.message.internal.ReassemblyPool;
+import io.venation.receipt.ReceiptFlyweight;
+import io.venation.seal.RejectReason;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Receives whole, verified messages from all publications of a stream. The messages of each publication keep their order.
+ *
+ * <p>The publications share the {@linkplain MessageLimits#reassemblyLength() memory for long messages}. If it is in use, the next long
+ * message waits, and its publisher gets back-pressure. A publisher that has sent nothing of its long message for 10 s then loses it.
+ *
+ * <p>One thread. Allocates nothing for a message.
+ */
+public final class MessageSubscription implements AutoCloseable {
+    static final long STALL_NS = TimeUnit.SECONDS.toNanos(10);
+    /** A poll continues inside a long message, because the caller idles after a result of 0. */
+    private static final int ROUND_LIMIT = 16;
+
+    private final FrameSubscription frames;
+    private final ReassemblyPool pool;
+    private final Delivery delivery;
+    private final NanoClock clock;
+    private final List<Session> sessions = new ArrayList<>();
+    private final IdentityHashMap<FrameImage, Session> sessionOfImage = new IdentityHashMap<>();
+    private final FrameSubscription.Poller poller = new ImagePoller();
+    private boolean lacksMemory;
+
+    MessageSubscription(final FrameSubscription frames, final PlaneContext context, final MessageLossHandler losses) {
+        this.frames = frames;
+        pool = new ReassemblyPool(context.messageLimits());
+        delivery = new Delivery(losses);
+        clock = context.nanoClock();
+    }
+
+    /**
+     * Delivers messages.
+     *
+     * @param handler receives the messages.
+     * @param limit   messages, ≥ 1.
+     * @return the number of messages delivered. If it is 0, idle.
+     */
+    public int poll(final MessageHandler handler, final int limit) {
+        delivery.begin(handler, limit);
+        return deliver();
+    }
+
+    /**
+     * Delivers messages, controlled by the handler.
+     *
+     * @param handler receives the messages.
+     * @param limit   messages, ≥ 1.
+     * @return the number of messages delivered, without an aborted one. If it is 0, idle.
+     */
+    public int controlledPoll(final ControlledMessageHandler handler, final int limit) {
+        delivery.beginControlled(handler, limit);
+        return deliver();
+    }
+
+    private int deliver() {
+        for (int round = 0; round < ROUND_LIMIT && delivery.isOpen() && delivery.count() == 0; round++) {
+            lacksMemory = false;
+            final int frameCount = frames.pollImages(poller, null, Integer.MAX_VALUE);
+            if (lacksMemory) {
+                dropStalled();
+            }
+            if (frameCount == 0) {
+                break;
+            }
+        }
+        return delivery.end();
+    }
+
+    private void dropStalled() {
+        for (int i = 0; i < sessions.size(); i++) {
+            final Session session = sessions.get(i);
+            if (session.decoder.hasPartial() && session.silentNs >= STALL_NS) {
+                session.decoder.lose(MessageLoss.INCOMPLETE);
+            }
+        }
+    }
+
+    /** Returns whether a publication is connected. */
+    public boolean isConnected() {
+        return frames.isConnected();
+    }
+
+    /** Returns true after {@link #close()}, or if Aeron has closed the stream. */
+    public boolean isClosed() {
+        return frames.isClosed();
+    }
+
+    /** Returns the number of connected publications. */
+    public int imageCount() {
+        return frames.imageCount();
+    }
+
+    /** Returns the caller's URI with the parameters that the profile has added. */
+    public String channel() {
+        return frames.channel();
+    }
+
+    /** Returns the channel with the port that the system has chosen for port 0, or null until it is known. */
+    public String resolvedChannel() {
+        return frames.resolvedChannel();
+    }
+
+    /** Returns Aeron's stream id. */
+    public int streamId() {
+        return frames.streamId();
+    }
+
+    /** Returns the live counters of the frames. Any thread may read them. */
+    public SubscriptionCounters counters() {
+        return frames.counters();
+    }
+
+    /** Closes the stream. Messages that were not polled are lost. */
+    @Override
+    public void close() {
+        delivery.stop();
+        frames.close();
+    }
+
+    private final class ImagePoller implements FrameSubscription.Poller {
+        @Override
+        public int poll(final FrameImage image, final int limit) {
+            return delivery.isOpen() ? sessionOf(image).poll(image) : 0;
+        }
+
+        @Override
+        public int end(final FrameImage image, final RejectHandler unused) {
+            final Session session = sessionOf(image);
+            final int count = image.abandon(session);
+            if (session.decoder.hasPartial() && !isClosed()) {
+                session.decoder.lose(MessageLoss.INCOMPLETE);
+            }
+            sessions.remove(sessionOfImage.remove(image));
+            return count;
+        }
+
+        private Session sessionOf(final FrameImage image) {
+            Session session = sessionOfImage.get(image);
+            if (session == null) {
+                session = new Session(image.sessionId());
+                sessionOfImage.put(image, session);
+                sessions.add(session);
+            }
+            return session;
+        }
+    }
+
+    /** Receives the frames of one publication. */
+    private final class Session implements ControlledFrameHandler {
+        private final MessageDecoder decoder;
+        private long heardNs;
+        /** How long polls have found nothing of an unfinished message. A pause of the polling thread alone does not raise it. */
+        private long silentNs;
+
+        Session(final int sessionId) {
+            decoder = new MessageDecoder(sessionId, pool, delivery);
+        }
+
+        int poll(final FrameImage image) {
+            final int count = image.controlledPoll(this, FrameBatch.LIMIT);
+            if (decoder.hasPartial()) {
+                final long nowNs = clock.nanoTime();
+                heardNs = count > 0 ? nowNs : heardNs;
+                silentNs = nowNs - heardNs;
+            }
+            return count;
+        }
+
+        @Override
+        public Action onFrame(final FrameView frame, final ReceiptFlyweight receipt, final long position) {
+            if (decoder.decode(frame.address(), receipt.address())) {
+                return Action.CONTINUE;
+            }
+            lacksMemory |= delivery.isOpen();
+            return Action.ABORT;
+        }
+
+        @Override
+        public void onRejected(final long position, final RejectReason reason) {
+            decoder.lose(MessageLoss.DAMAGED_FRAME);
+        }
+    }
+}
