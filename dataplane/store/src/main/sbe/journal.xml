@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  The files of a journal (io.venation.journal) have no message headers. After its header page, a segment contains sealed
-  frames (frame.xml) without gaps.
+  The files of a journal (io.venation.journal) have no message headers. After its header page, a segment of format 2 contains a
+  table of FrameEntry and the payloads. One of format 1 contains sealed frames (frame.xml) without gaps.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    xmlns:xi="http://www.w3.org/2001/XInclude"
@@ -17,13 +17,19 @@
     <type name="StreamId" primitiveType="uint8" length="16" description="random, one per stream"/>
     <type name="PeerName" primitiveType="uint8" length="64" description="UTF-8, followed by zeroes"/>
     <type name="FailureText" primitiveType="uint8" length="256" description="UTF-8, followed by zeroes"/>
+    <type name="TakeOverId" primitiveType="uint8" length="16" description="one per take-over"/>
+    <enum name="HistoryKind" encodingType="uint8">
+      <validValue name="TAKE_OVER" description="a copy became the original">1</validValue>
+      <validValue name="ABANDONED" description="a take-over whose frames a rewind has removed">2</validValue>
+      <validValue name="FORK" description="a rewind of this journal">3</validValue>
+    </enum>
   </types>
 
   <sbe:message name="SegmentHeader" id="1" blockLength="96" description="start of the first page of each file; zeroes fill the page. Also in the files gap-* (JournalGap)">
     <field name="magic" id="1" type="JournalMagic"/>
-    <field name="version" id="2" type="uint16" description="1"/>
+    <field name="version" id="2" type="uint16" description="format of the journal, 1 or 2"/>
     <field name="suite" id="3" type="uint8" description="as in the receipts"/>
-    <field name="reserved" id="4" type="uint8" description="0"/>
+    <field name="reserved" id="4" type="uint8" description="0 in format 1. The content in format 2: 0 bytes, 1 messages. In the control file, hasMessages overrides it"/>
     <field name="segmentFrames" id="5" type="uint32" description="frames of a full segment"/>
     <field name="streamId" id="6" type="StreamId"/>
     <field name="firstSequence" id="7" type="uint64" description="sequence of the first frame, a multiple of segmentFrames"/>
@@ -50,6 +56,13 @@
     <field name="retentionUptimeMs" id="14" type="int64" description="monotonic clock of the system when retentionMs was set"/>
     <field name="checkpointMs" id="15" type="int64" description="retentionMs at the last checkpoint"/>
     <field name="checkpointClockMs" id="16" type="int64" description="clock of the system at the last checkpoint, in ms since 1970"/>
+    <field name="hasMessages" id="17" type="uint64" description="all bits set if the payloads contain messages; most bits decide"/>
+    <field name="isRewinding" id="18" type="uint64" description="all bits set while no segment may be deleted; most bits decide"/>
+    <field name="generation" id="19" type="uint64" description="of the last fork, 0 if there is none. For each bit, two of the three copies decide"/>
+    <field name="generation2" id="20" type="uint64"/>
+    <field name="generation3" id="21" type="uint64"/>
+    <field name="takeOverChanges" id="22" type="uint64" description="changes when the take-overs in the history have changed"/>
+    <field name="fileChanges" id="23" type="uint64" description="changes when readers must open their segments again"/>
   </sbe:message>
   <sbe:message name="PeerEntry" id="3" blockLength="512" description="state of the stream at another site, from the third page of the control file">
     <field name="name" id="1" type="PeerName"/>
@@ -62,5 +75,20 @@
     <field name="lineBytesPerSecond" id="8" type="int64" description="capacity of the line, -1 if unknown"/>
     <field name="failure" id="9" type="FailureText" description="last failure"/>
     <field name="heardNs" id="10" type="int64" description="time of its last message by the monotonic clock of the system"/>
+  </sbe:message>
+  <sbe:message name="FrameEntry" id="4" blockLength="80" description="one frame in the table of a segment of format 2; zeroes until it is written">
+    <field name="r96Digest" id="1" type="Digest" description="as in the receipt"/>
+    <field name="digest" id="2" type="Digest" description="as in the receipt"/>
+    <field name="payloadOffset" id="3" type="uint64" description="bytes from the start of the file"/>
+    <field name="payloadLength" id="4" type="uint32" description="0..12,288"/>
+    <field name="checksum" id="5" type="uint32" description="CRC32C of the sequence as a u64, payloadOffset and payloadLength"/>
+  </sbe:message>
+  <sbe:message name="HistoryEntry" id="5" blockLength="80" description="a take-over or a fork, in the file history">
+    <field name="takeOverId" id="1" type="TakeOverId" description="in a fork, the take-over that has permitted it"/>
+    <field name="sequence" id="2" type="uint64" description="first frame of the new writer, or first removed frame"/>
+    <field name="chainHead" id="3" type="Digest" description="head of the receipt chain before it"/>
+    <field name="generation" id="4" type="uint64" description="of a fork, from 1; otherwise 0"/>
+    <field name="messageNumber" id="5" type="int64" description="first message that a fork has removed, -1 in a stream of bytes; otherwise 0"/>
+    <field name="kind" id="6" type="HistoryKind"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -1,6 +1,5 @@
 package io.venation.journal;
 
-import io.venation.frame.OffHeap;
 import io.venation.frame.OwnerThread;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
@@ -14,13 +13,9 @@ import io.venation.store.StoreFiles;
 import io.venation.store.StoreLock;
 import io.venation.store.internal.SystemError;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
@@ -31,21 +26,21 @@ import org.agrona.concurrent.EpochClock;
  *
  * <pre>
  *   frames-0000000000000000            frames-0000000000004096
- *   +--------+---------+---------+     +--------+---------+---------+
- *   | header | frame 0 | frame 1 | ... | header | 4096    | 4097    | ...
- *   | 4,096  | 12,448  |         |     |        |         |         |
- *   +--------+---------+---------+     +--------+---------+---------+
+ *   +--------+-------+----------+      +--------+-------+----------+
+ *   | header | table | payloads |      | header | table | payloads | ...
+ *   +--------+-------+----------+      +--------+-------+----------+
  *     chain head before frame 0          chain head before frame 4096
  * </pre>
  *
- * <p>The sequence of a frame gives its file and its offset. A copy of the journal at another site has equal files.
+ * <p>The sequence of a frame gives its file and its entry in the table. The zeroes after a payload are not stored. A journal
+ * of format 1, which stores them, keeps its format.
  *
  * <p>One thread appends. Another thread may call {@link #force} and {@link #retain} meanwhile; {@link JournalCommit} does
  * both. A frame survives the end of the process when {@link #append} has returned, and a loss of power when {@link
  * #force} has returned. Allocates nothing between segments.
  */
 public final class FrameJournal implements AutoCloseable {
-    /** Number of frames in a full segment of a new stream (51 MB). */
+    /** Number of frames in a full segment of a new stream (up to 51 MB). */
     public static final int SEGMENT_FRAMES = 4_096;
 
     private static final int LOCK_ATTEMPTS = 40;
@@ -55,25 +50,20 @@ public final class FrameJournal implements AutoCloseable {
     private final StoreFiles files;
     private final EpochClock clock;
     private final StoreLock lock;
-    private final Arena arena = Arena.ofShared();
-    private final MemorySegment frames =
-            arena.allocate((long) JournalReader.BATCH_LIMIT * SealedFrameLayout.LENGTH, 64);
-    private final ByteBuffer frameBytes = frames.asByteBuffer();
+    private final FrameKernels kernels;
     private final ReceiptChain chain;
     private final byte[] head = new byte[ReceiptLayout.DIGEST_LENGTH];
     private final byte[] forcedHead = new byte[ReceiptLayout.DIGEST_LENGTH];
     private final OwnerThread owner = new OwnerThread();
 
-    /** Held while a thread forces, replaces or closes {@link #channel}. */
+    /** Held while a thread forces, replaces or closes {@link #segment}. */
     private final Object forceLock = new Object();
 
     private JournalControl control;
-    /** Sequence of the first frame in the open segment. */
-    private long segmentStart;
-
-    private Path segmentPath;
     /** Null if the next frame needs a new segment. */
-    private FileChannel channel;
+    private Segment segment;
+    /** Whether a rewind or a declaration has failed halfway. Only the next writer can then append. */
+    private boolean needsRecovery;
     /** Whether the last force has failed. The system may then have dropped the written pages. */
     private boolean mustRewrite;
 
@@ -85,6 +75,7 @@ public final class FrameJournal implements AutoCloseable {
         this.directory = directory;
         this.clock = clock;
         this.files = files;
+        this.kernels = kernels;
         chain = new ReceiptChain(kernels);
         lock = lock(directory);
     }
@@ -154,14 +145,14 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     private void begin(final SegmentHeader header) throws IOException {
-        control = JournalControl.create(directory, header, files);
+        control = JournalControl.create(directory, header, SegmentFormat.PACKED_BYTES, files);
         files.forceDirectory(directory);
         position(header.firstSequence(), header.chainHead());
         control.first(header.firstSequence());
     }
 
     /**
-     * Opens a journal and recovers it. Removes incomplete frames at its end.
+     * Opens a journal and recovers it. Removes incomplete frames at its end, and finishes an interrupted {@link #rewind}.
      *
      * @param directory of the journal.
      * @param kernels   of the appending thread.
@@ -190,6 +181,7 @@ public final class FrameJournal implements AutoCloseable {
         final FrameJournal journal = new FrameJournal(directory, kernels, clock, files);
         try {
             journal.control = TailRecovery.openControl(directory, files);
+            new JournalRewind(directory, journal.control, kernels, files).settle();
             journal.resume(new TailRecovery(directory, journal.control, kernels).findEnd(isCopy));
             return journal;
         } catch (final IOException | RuntimeException e) {
@@ -204,22 +196,20 @@ public final class FrameJournal implements AutoCloseable {
         final long own = control.header().segmentOf(next);
         final boolean hasOwn = next == 0 || Files.exists(SegmentFiles.path(directory, own));
         final long first = hasOwn ? own : control.header().segmentOf(next - 1); // the last segment can be full
-        final Path path = SegmentFiles.path(directory, first);
-        if (Files.exists(path)) {
-            channel = StoreFiles.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
-            segmentStart = first;
-            segmentPath = path;
-            channel.truncate(SegmentFiles.offset(next - first));
-            rewrite(Math.clamp(control.durable(), first, next), next); // the last writer may have failed to force them
-            files.force(path, channel);
+        if (Files.exists(SegmentFiles.path(directory, first))) {
+            segment = Segment.openToWrite(directory, control, first);
+            segment.truncate(next);
+            // the last writer may have failed to force them
+            segment.rewrite(Math.clamp(control.durable(), first, next), next);
+            segment.force(files);
         }
         files.forceDirectory(directory);
         position(next, end.chainHead());
     }
 
     /**
-     * Turns a copy into the original, so that this site can write. Use this if the other site is lost. Does nothing if the journal is no
-     * copy.
+     * Turns a copy into the original, so that this site can write. Use this if the other site is lost. Records a {@link TakeOver}
+     * durably. Does nothing if the journal is no copy.
      *
      * @param directory of the journal.
      * @param kernels   of the calling thread.
@@ -229,14 +219,128 @@ public final class FrameJournal implements AutoCloseable {
      */
     public static void takeOver(final Path directory, final FrameKernels kernels, final EpochClock clock)
             throws IOException {
+        takeOver(directory, kernels, clock, StoreFiles.PLAIN);
+    }
+
+    static void takeOver(
+            final Path directory, final FrameKernels kernels, final EpochClock clock, final StoreFiles files)
+            throws IOException {
         try (JournalControl control = JournalControl.open(directory)) {
             if (!control.isCopy()) {
                 return;
             }
         }
-        try (FrameJournal journal = open(directory, kernels, clock, true)) {
+        try (FrameJournal journal = open(directory, kernels, clock, true, files)) {
+            journal.store(TakeOver.at(directory, journal.control, clock.time()));
             journal.control.removePeersBeyond(journal.next());
             journal.control.isCopy(false);
+            journal.control.force(files);
+        }
+    }
+
+    /**
+     * Stores a take-over of this copy's source durably, so that this journal can pass it on. Idempotent.
+     *
+     * @param takeOver from the source.
+     * @return false if the journal has no frame of the new writer yet. Nothing is stored then, because the journal could still copy
+     *     the old writer and need a rewind. Call again after the next frames.
+     * @throws IOException if the disk fails or is full.
+     */
+    public boolean addTakeOver(final TakeOver takeOver) throws IOException {
+        if (next() <= takeOver.sequence()) {
+            return false;
+        }
+        force();
+        store(takeOver);
+        return true;
+    }
+
+    private void store(final TakeOver takeOver) throws IOException {
+        final JournalHistory history = JournalHistory.read(directory);
+        if (history.add(takeOver)) {
+            history.write(files);
+            control.onTakeOversChanged();
+        }
+    }
+
+    /**
+     * Returns whether a take-over is new to this journal. Only such a one permits a {@link #rewind}.
+     *
+     * @param takeOver from the source.
+     * @return false if the journal has made it, copied it, or rewound for it.
+     * @throws IOException if the disk fails.
+     */
+    public boolean canRewind(final TakeOver takeOver) throws IOException {
+        return !JournalHistory.read(directory).hasFollowed(takeOver);
+    }
+
+    /**
+     * Moves the frames from a fork on into a {@linkplain JournalFork#tail journal of their own}, and turns this journal into a copy. Removes
+     * the signatures and the peers beyond the fork. No thread may append meanwhile.
+     *
+     * @param fork     sequence of the first frame that differs from the source, below {@link #next()}.
+     * @param takeOver from the source.
+     * @return the record of the rewind.
+     * @throws StoreException if the take-over is not {@linkplain #canRewind new} or has another history, the frame is not kept, or the
+     *                        disk is full. The journal is then unchanged.
+     * @throws IOException    if the disk fails. Open the journal again: it is then either unchanged or rewound.
+     */
+    public JournalFork rewind(final long fork, final TakeOver takeOver) throws IOException {
+        synchronized (forceLock) {
+            requireUsable();
+            finishSegment();
+            needsRecovery = true;
+            final JournalRewind rewind = new JournalRewind(directory, control, kernels, files);
+            try {
+                return rewind.commit(fork, takeOver);
+            } finally {
+                rewind.settle();
+                resume(control.durablePosition());
+                needsRecovery = false;
+            }
+        }
+    }
+
+    /**
+     * Records durably what the payloads contain. Call this before the first frame. No thread may append meanwhile.
+     *
+     * @param content of the frames that the caller will append.
+     * @throws StoreException if the journal has had frames with another content.
+     * @throws IOException    if the disk fails. Open the journal again.
+     */
+    public void declare(final StreamContent content) throws IOException {
+        if (Objects.requireNonNull(content, "content") == control.content()) {
+            return;
+        }
+        if (control.isContentDecided()) {
+            throw new StoreException(
+                    directory,
+                    content == StreamContent.BYTES
+                            ? "contains messages, not a byte stream. Write with --lines or --framed, or choose a new directory"
+                            : "contains a byte stream, not messages. Write without --lines and --framed, or choose a new directory");
+        }
+        synchronized (forceLock) {
+            requireUsable();
+            finishSegment();
+            needsRecovery = true;
+            if (Files.deleteIfExists(SegmentFiles.path(directory, next()))) { // it has only a header
+                files.forceDirectory(directory);
+            }
+            if (control.format() == SegmentFormat.PADDED_BYTES) { // its readers would take messages for bytes
+                JournalControl.create(directory, control.header(), SegmentFormat.PACKED_BYTES, files)
+                        .close();
+            }
+            control.content(content);
+            control.onFilesReplaced();
+            control.force(files);
+            needsRecovery = false;
+        }
+    }
+
+    private void requireUsable() throws IOException {
+        control.requireInPlace();
+        if (needsRecovery) {
+            throw new StoreException(directory, "its disk has failed. Check the disk, and start the command again");
         }
     }
 
@@ -258,9 +362,10 @@ public final class FrameJournal implements AutoCloseable {
             throw new IllegalArgumentException("sequence=" + sequence + ": must be a multiple of " + segmentFrames());
         }
         synchronized (forceLock) {
+            requireUsable();
             finishSegment();
             final boolean isEmpty = next() == control.first();
-            JournalGap.write(directory, next(), control.header().at(sequence, chainHead()), files);
+            JournalGap.write(directory, next(), control.header().at(sequence, chainHead()), control.format(), files);
             position(sequence, chainHead);
             if (isEmpty) {
                 control.first(sequence);
@@ -290,6 +395,9 @@ public final class FrameJournal implements AutoCloseable {
         if (isClosed) {
             return ResultCode.CLOSED;
         }
+        if (needsRecovery) {
+            return ResultCode.DISK_FAILED;
+        }
         try {
             for (int done = 0; done < count; ) {
                 done += appendRun(address + done * stride, stride, count - done);
@@ -302,20 +410,12 @@ public final class FrameJournal implements AutoCloseable {
 
     private int appendRun(final long address, final long stride, final int count) throws IOException {
         final long next = chain.length();
-        if (channel == null || next == segmentStart + segmentFrames()) {
+        if (segment == null || next == segment.limit) {
             beginSegment();
         }
-        final long index = next - segmentStart;
-        final int length = (int) Math.min(JournalReader.BATCH_LIMIT, Math.min(count, segmentFrames() - index));
-        for (int i = 0; i < length; i++) {
-            OffHeap.copy(
-                    address + i * stride,
-                    frames.address() + (long) i * SealedFrameLayout.LENGTH,
-                    SealedFrameLayout.LENGTH);
-        }
-        StoreFiles.write(
-                channel, frameBytes.clear().limit(length * SealedFrameLayout.LENGTH), SegmentFiles.offset(index));
-        chain.append(frames.address() + SealedFrameLayout.RECEIPT_OFFSET, SealedFrameLayout.LENGTH, length);
+        final int length = (int) Math.min(JournalReader.BATCH_LIMIT, Math.min(count, segment.limit - next));
+        segment.append(next, address, stride, length);
+        chain.append(address + SealedFrameLayout.RECEIPT_OFFSET, stride, length);
         chain.head(head, 0);
         final long nowMs = clock.time();
         for (int i = 0; i < length; i++) {
@@ -326,29 +426,11 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     private void beginSegment() throws IOException {
-        control.requireInPlace(); // otherwise the next lines could cut off a segment of another journal
+        requireUsable(); // otherwise the next lines could cut off a segment of another journal
         synchronized (forceLock) {
             finishSegment();
             final SegmentHeader next = control.header().at(chain.length(), Digest.read(head, 0));
-            final Path path = SegmentFiles.path(directory, next.firstSequence());
-            final FileChannel created = StoreFiles.open(
-                    path,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.TRUNCATE_EXISTING,
-                    StandardOpenOption.READ,
-                    StandardOpenOption.WRITE);
-            try {
-                StoreFiles.write(created, next.page(), 0);
-                files.force(path, created);
-                files.forceDirectory(directory);
-            } catch (final IOException e) {
-                created.close();
-                Files.deleteIfExists(path);
-                throw e;
-            }
-            channel = created;
-            segmentStart = next.firstSequence();
-            segmentPath = path;
+            segment = Segment.create(directory, control, next, files);
         }
     }
 
@@ -357,10 +439,10 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     private void finishSegment() throws IOException {
-        if (channel != null) {
+        if (segment != null) {
             force();
-            channel.close();
-            channel = null;
+            segment.close();
+            segment = null;
         }
     }
 
@@ -373,7 +455,7 @@ public final class FrameJournal implements AutoCloseable {
     public long force() throws IOException {
         synchronized (forceLock) {
             final long durable = control.durable();
-            if (channel == null || control.written() == durable) {
+            if (segment == null || control.written() == durable) {
                 return 0;
             }
             long end = control.copyWritten(forcedHead);
@@ -382,18 +464,14 @@ public final class FrameJournal implements AutoCloseable {
                 end = control.copyWritten(forcedHead);
             }
             if (mustRewrite) {
-                rewrite(durable, end);
+                segment.rewrite(durable, end);
             }
             mustRewrite = true;
-            files.force(segmentPath, channel);
+            segment.force(files);
             mustRewrite = false;
             control.durable(end, forcedHead);
             return end - durable;
         }
-    }
-
-    private void rewrite(final long from, final long end) throws IOException {
-        StoreFiles.rewrite(channel, SegmentFiles.offset(from - segmentStart), (end - from) * SealedFrameLayout.LENGTH);
     }
 
     /**
@@ -463,9 +541,8 @@ public final class FrameJournal implements AutoCloseable {
     void abandon() {
         isClosed = true;
         synchronized (forceLock) {
-            CloseHelper.quietCloseAll(channel, control, lock);
-            channel = null;
-            arena.close();
+            CloseHelper.quietCloseAll(segment, control, lock);
+            segment = null;
         }
     }
 }

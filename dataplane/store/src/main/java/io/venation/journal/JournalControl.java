@@ -2,7 +2,9 @@ package io.venation.journal;
 
 import io.venation.codec.journal.JournalControlEncoder;
 import io.venation.codec.journal.PeerEntryEncoder;
+import io.venation.codec.journal.SegmentHeaderEncoder;
 import io.venation.frame.OffHeap;
+import io.venation.journal.internal.FrameEntry;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.store.StoreException;
@@ -64,6 +66,12 @@ public final class JournalControl implements AutoCloseable {
     private static final int CHECKED_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.checkpointMsEncodingOffset();
     private static final int CHECKED_CLOCK_OFFSET =
             POSITIONS_OFFSET + JournalControlEncoder.checkpointClockMsEncodingOffset();
+    private static final int MESSAGES_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.hasMessagesEncodingOffset();
+    private static final int REWINDING_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.isRewindingEncodingOffset();
+    private static final int GENERATION_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.generationEncodingOffset();
+    private static final int TAKE_OVERS_OFFSET =
+            POSITIONS_OFFSET + JournalControlEncoder.takeOverChangesEncodingOffset();
+    private static final int FILES_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.fileChangesEncodingOffset();
 
     /** From the first copy of a position to the head, and to the second copy. */
     private static final int HEAD_OFFSET = Long.BYTES;
@@ -96,6 +104,7 @@ public final class JournalControl implements AutoCloseable {
     private final SegmentHeader header;
     private final Path directory;
     private final Object fileKey;
+    private final boolean wasPacked;
 
     private JournalControl(
             final Path directory, final FileChannel channel, final SegmentHeader header, final FileChannel.MapMode mode)
@@ -104,10 +113,12 @@ public final class JournalControl implements AutoCloseable {
         this.header = header;
         fileKey = StoreFiles.fileKey(directory.resolve(NAME));
         memory = channel.map(mode, 0, LENGTH, arena);
+        wasPacked = isPacked();
     }
 
     /** Creates the file, and keeps the values of an existing one. */
-    static synchronized JournalControl create(final Path directory, final SegmentHeader header, final StoreFiles files)
+    static synchronized JournalControl create(
+            final Path directory, final SegmentHeader header, final SegmentFormat format, final StoreFiles files)
             throws IOException {
         final Path path = directory.resolve(NAME);
         try (FileChannel channel =
@@ -115,7 +126,9 @@ public final class JournalControl implements AutoCloseable {
             if (channel.size() < LENGTH) {
                 StoreFiles.writeZeroes(channel, channel.size(), LENGTH - channel.size());
             }
-            StoreFiles.write(channel, header.page(), 0);
+            final long hasMessages = format.content == StreamContent.MESSAGES ? ALL_BITS : 0;
+            StoreFiles.write(channel, ByteBuffer.allocate(Long.BYTES).putLong(0, hasMessages), MESSAGES_OFFSET);
+            StoreFiles.write(channel, header.page(format), 0);
             files.force(path, channel);
             return new JournalControl(directory, channel, header, FileChannel.MapMode.READ_WRITE);
         }
@@ -201,6 +214,99 @@ public final class JournalControl implements AutoCloseable {
         return header;
     }
 
+    /**
+     * Returns what the payloads contain. The writer sets it before the first frame, so read the position first.
+     *
+     * @return {@link StreamContent#BYTES} unless a writer has {@linkplain FrameJournal#declare declared} messages.
+     */
+    public StreamContent content() {
+        return isSet(MESSAGES_OFFSET) ? StreamContent.MESSAGES : StreamContent.BYTES;
+    }
+
+    void content(final StreamContent content) {
+        set(MESSAGES_OFFSET, content == StreamContent.MESSAGES ? ALL_BITS : 0);
+    }
+
+    /**
+     * Returns whether the {@link #content()} is final.
+     *
+     * @return false until the journal has had a frame.
+     */
+    public boolean isContentDecided() {
+        return written() > header.firstSequence();
+    }
+
+    /** Returns the format of the segments. Another process can change it until the first frame. */
+    SegmentFormat format() {
+        if (!wasPacked && !isPacked()) {
+            return SegmentFormat.PADDED_BYTES;
+        }
+        return content() == StreamContent.MESSAGES ? SegmentFormat.PACKED_MESSAGES : SegmentFormat.PACKED_BYTES;
+    }
+
+    private boolean isPacked() {
+        return (short) get(SegmentHeaderEncoder.versionEncodingOffset()) == FrameEntry.VERSION;
+    }
+
+    /**
+     * Returns the generation of the last {@link JournalFork}. It rises before a rewind removes a frame. So compare it after a read.
+     *
+     * @return 0 if the journal was never rewound.
+     */
+    public long generation() {
+        final long first = get(GENERATION_OFFSET);
+        final long second = get(GENERATION_OFFSET + (long) Long.BYTES);
+        final long third = get(GENERATION_OFFSET + 2L * Long.BYTES);
+        return (first & second) | (first & third) | (second & third); // the disk can change one copy
+    }
+
+    void generation(final long generation) {
+        for (long copy = 0; copy < 3; copy++) {
+            set(GENERATION_OFFSET + copy * Long.BYTES, generation);
+        }
+    }
+
+    /**
+     * Tells when to call {@link TakeOver#list} again.
+     *
+     * @return a number that changes after each change of that list.
+     */
+    public long takeOverChanges() {
+        return get(TAKE_OVERS_OFFSET);
+    }
+
+    void onTakeOversChanged() {
+        set(TAKE_OVERS_OFFSET, takeOverChanges() + 1);
+    }
+
+    /** Returns a number that changes after the writer has removed segments or frames that it will write anew. */
+    long fileChanges() {
+        return get(FILES_OFFSET);
+    }
+
+    void onFilesReplaced() {
+        set(FILES_OFFSET, fileChanges() + 1);
+    }
+
+    void isRewinding(final boolean isRewinding) {
+        set(REWINDING_OFFSET, isRewinding ? ALL_BITS : 0);
+    }
+
+    /** Makes all values durable. */
+    void force(final StoreFiles files) throws IOException {
+        final Path path = directory.resolve(NAME);
+        synchronized (JournalControl.class) { // closing the file would release the lock of another thread
+            try (FileChannel file = StoreFiles.open(path, StandardOpenOption.WRITE)) {
+                set(FILES_OFFSET, fileChanges()); // after a failed force, the system treats the page as clean
+                files.force(path, file);
+            }
+        }
+    }
+
+    private boolean isSet(final long offset) {
+        return Long.bitCount(get(offset)) > Long.SIZE / 2;
+    }
+
     private long get(final long offset) {
         return (long) LONG.getAcquire(memory, offset);
     }
@@ -262,7 +368,7 @@ public final class JournalControl implements AutoCloseable {
      * @return false if they originate here.
      */
     public boolean isCopy() {
-        return Long.bitCount(get(IS_COPY_OFFSET)) > Long.SIZE / 2;
+        return isSet(IS_COPY_OFFSET);
     }
 
     void isCopy(final boolean isCopy) {
@@ -370,6 +476,13 @@ public final class JournalControl implements AutoCloseable {
         OffHeap.get(memory.address() + offset + HEAD_OFFSET, head, 0, head.length);
         VarHandle.loadLoadFence();
         return get(offset) == sequence ? sequence : -1;
+    }
+
+    /** Sets the written and the durable position. */
+    void end(final Position end) {
+        final byte[] head = end.chainHead().toBytes();
+        written(end.sequence(), head);
+        durable(end.sequence(), head);
     }
 
     void written(final long sequence, final byte[] head) {
@@ -495,11 +608,14 @@ public final class JournalControl implements AutoCloseable {
         long replicated = 0;
         for (int i = 0; i < PEER_LIMIT; i++) {
             final long candidate = durableAt(i);
+            if (candidate <= replicated) {
+                continue;
+            }
             int reached = 0;
             for (int j = 0; j < PEER_LIMIT; j++) {
                 reached += durableAt(j) >= candidate ? 1 : 0;
             }
-            if (reached >= count && candidate > replicated) {
+            if (reached >= count) {
                 replicated = candidate;
             }
         }
@@ -516,10 +632,11 @@ public final class JournalControl implements AutoCloseable {
         set(REQUIRED_OFFSET, count);
     }
 
-    /** Returns the end of the frames that may be deleted, see {@link #requireSites}. In a copy, all may be deleted. */
+    /** Returns the end of the frames that may be deleted, see {@link #requireSites}. A writer of messages needs the last one. */
     long deletable() {
         final int count = Math.clamp(get(REQUIRED_OFFSET), 0, PEER_LIMIT);
-        return count == 0 || isCopy() ? Long.MAX_VALUE : replicated(count);
+        final long end = isSet(REWINDING_OFFSET) ? 0 : durable() - 1;
+        return count == 0 || isCopy() ? end : Math.min(end, replicated(count));
     }
 
     /**

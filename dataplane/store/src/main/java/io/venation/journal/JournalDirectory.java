@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 /** Decides whether a directory contains a journal, can become one, or contains other files. */
 public final class JournalDirectory {
     private static final String LOST_AND_FOUND = "lost+found";
+    private static final String CONSUMERS = "consumers";
 
     private JournalDirectory() {}
 
@@ -55,7 +56,8 @@ public final class JournalDirectory {
 
     private static boolean isOfEmptyDirectory(final Path path) {
         return path.endsWith(StoreLock.NAME)
-                || path.endsWith(LOST_AND_FOUND) && Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
+                || ((path.endsWith(LOST_AND_FOUND) || path.endsWith(CONSUMERS))
+                        && Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS));
     }
 
     /** Throws if a directory contains a journal or other files. */

@@ -4,12 +4,10 @@ import io.venation.receipt.Digest;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * Describes frames that a journal has never received, because its source no longer had them. Without this record, a reader
@@ -26,15 +24,20 @@ public record JournalGap(long first, long end, Digest chainHead) {
     static final String PREFIX = "gap-";
 
     private static Path path(final Path directory, final long first) {
-        return directory.resolve(PREFIX + String.format(Locale.ROOT, "%016d", first));
+        return SegmentFiles.path(directory, PREFIX, first);
     }
 
     /** Records a gap durably. The header is that of the segment after it, with the chain head before the gap. */
-    static void write(final Path directory, final long first, final SegmentHeader header, final StoreFiles files)
+    static void write(
+            final Path directory,
+            final long first,
+            final SegmentHeader header,
+            final SegmentFormat format,
+            final StoreFiles files)
             throws IOException {
         final Path path = path(directory, first);
         try (FileChannel file = StoreFiles.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            StoreFiles.write(file, header.page(), 0);
+            StoreFiles.write(file, header.page(format), 0);
             files.force(path, file);
         }
         files.forceDirectory(directory);
@@ -42,11 +45,7 @@ public record JournalGap(long first, long end, Digest chainHead) {
 
     /** Deletes the records of all gaps that begin in a range of sequences. */
     static void delete(final Path directory, final long from, final long end) throws IOException {
-        for (final long first : SegmentFiles.list(directory, PREFIX)) {
-            if (first >= from && first < end) {
-                Files.deleteIfExists(path(directory, first));
-            }
-        }
+        SegmentFiles.delete(directory, PREFIX, from, end);
     }
 
     /**

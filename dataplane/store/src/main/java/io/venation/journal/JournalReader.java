@@ -6,18 +6,11 @@ import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptChain;
 import io.venation.receipt.ReceiptIds;
 import io.venation.receipt.ReceiptLayout;
-import io.venation.store.StoreFiles;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import org.agrona.CloseHelper;
-import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Reads sealed frames from a journal, while another process may write to it. It does not verify them.
@@ -31,23 +24,20 @@ public final class JournalReader implements AutoCloseable {
     /** The journal does not have the frame: {@link #nextKept} returns where it continues. */
     public static final int NOT_KEPT = -1;
 
-    private static final long NO_SEGMENT = -1;
-
     private final Path directory;
     private final JournalControl control;
     private final SegmentHeader header;
-    private final Arena arena = Arena.ofShared();
-    private final MemorySegment frames = arena.allocate((long) BATCH_LIMIT * SealedFrameLayout.LENGTH, 64);
-    private final ByteBuffer frameBytes = frames.asByteBuffer();
-    private final MemorySegment receipts = arena.allocate((long) ReceiptIds.MAX_COUNT * ReceiptLayout.LENGTH, 64);
-    private final ByteBuffer receiptBytes = receipts.asByteBuffer();
+    private final LazyMemory frames = new LazyMemory(BATCH_LIMIT * SealedFrameLayout.LENGTH);
+    private final LazyMemory receipts = new LazyMemory(ReceiptIds.MAX_COUNT * ReceiptLayout.LENGTH);
     private final ReceiptChain chain;
 
-    /** By sequence: receipts that replace those in the files, until a {@link JournalRepair} has proven them. */
-    private final Long2ObjectHashMap<byte[]> unproven;
+    /** Frames that replace those in the files, until a {@link JournalRepair} has proven them. */
+    private final UnprovenReceipts unproven;
 
-    private FileChannel channel;
-    private long segment = NO_SEGMENT;
+    /** The open segment, or null. */
+    private Segment segment;
+    /** The value of {@link JournalControl#fileChanges} for which the segment and the chain are valid. */
+    private long fileChanges;
     /** Whether {@link #chain} contains the head before the frame {@code chain.length()}. */
     private boolean hasChain;
 
@@ -67,7 +57,7 @@ public final class JournalReader implements AutoCloseable {
             final JournalControl control,
             final FrameKernels kernels,
             final UnprovenReceipts repair) {
-        unproven = repair.receipts;
+        unproven = repair;
         this.directory = directory;
         this.control = control;
         header = control.header();
@@ -90,24 +80,17 @@ public final class JournalReader implements AutoCloseable {
         if (!open(header.segmentOf(sequence))) {
             return NOT_KEPT;
         }
-        final int limit = (int) Math.min(BATCH_LIMIT, Math.min(end, segment + header.segmentFrames()) - sequence);
-        final int length = StoreFiles.read(
-                channel,
-                frameBytes.clear().limit(limit * SealedFrameLayout.LENGTH),
-                SegmentFiles.offset(sequence - segment));
-        substitute(frameBytes, SealedFrameLayout.RECEIPT_OFFSET, SealedFrameLayout.LENGTH, sequence, limit);
-        return length < SealedFrameLayout.LENGTH ? NOT_KEPT : length / SealedFrameLayout.LENGTH;
+        if (unproven.contains(sequence)) {
+            unproven.read(sequence, 0, frames.bytes(SealedFrameLayout.LENGTH));
+            return 1;
+        }
+        final int count = segment.read(sequence, storedCount(sequence, end, BATCH_LIMIT), frames);
+        return count == 0 ? NOT_KEPT : count;
     }
 
-    /** Puts the {@link #unproven} receipts of adjacent frames into a buffer. */
-    private void substitute(
-            final ByteBuffer to, final int offset, final int stride, final long sequence, final int count) {
-        for (int i = 0; i < count && !unproven.isEmpty(); i++) {
-            final byte[] receipt = unproven.get(sequence + i);
-            if (receipt != null) {
-                to.put(offset + i * stride, receipt);
-            }
-        }
+    /** Returns how many adjacent frames to read from the open segment. */
+    private int storedCount(final long sequence, final long end, final int limit) {
+        return unproven.countBefore(sequence, Math.clamp(Math.min(end, segment.limit) - sequence, 0, limit));
     }
 
     /**
@@ -118,20 +101,13 @@ public final class JournalReader implements AutoCloseable {
      * @throws IOException if the disk fails.
      */
     public long digest(final long sequence) throws IOException {
-        if (sequence >= control.written() || !open(header.segmentOf(sequence))) {
-            return 0;
-        }
-        final int length = StoreFiles.read(
-                channel,
-                receiptBytes.clear().limit(ReceiptLayout.DIGEST_LENGTH),
-                SegmentFiles.offset(sequence - segment)
-                        + SealedFrameLayout.RECEIPT_OFFSET
-                        + ReceiptLayout.DIGEST_OFFSET);
-        return length < ReceiptLayout.DIGEST_LENGTH ? 0 : receipts.address();
+        return sequence < control.written() && readReceipts(sequence, sequence + 1) == 1
+                ? receipts.address() + ReceiptLayout.DIGEST_OFFSET
+                : 0;
     }
 
     /**
-     * Returns the address of the frames that {@link #read} has copied.
+     * Returns the address of the frames that {@link #read} has copied. It stays the same until {@link #trim}.
      *
      * @return absolute address of the first sealed frame; the others follow without gaps.
      */
@@ -209,29 +185,36 @@ public final class JournalReader implements AutoCloseable {
     }
 
     private boolean open(final long firstSequence) throws IOException {
-        if (segment == firstSequence) {
+        noticeChanges();
+        if (segment != null && segment.first == firstSequence) {
             return true;
         }
         closeSegment();
         try {
-            channel = StoreFiles.open(SegmentFiles.path(directory, firstSequence), StandardOpenOption.READ);
+            segment = Segment.openToRead(directory, control, firstSequence);
         } catch (final NoSuchFileException e) {
             return false;
         }
-        segment = firstSequence;
         return true;
     }
 
-    /** Reads everything again, because a repair has changed or replaced files. */
+    private void noticeChanges() {
+        final long changes = control.fileChanges();
+        if (fileChanges != changes) {
+            fileChanges = changes;
+            reopen();
+        }
+    }
+
+    /** Reads everything again, because a repair or a rewind has changed or replaced files. */
     void reopen() {
         closeSegment();
         hasChain = false;
     }
 
     private void closeSegment() {
-        CloseHelper.quietClose(channel);
-        channel = null;
-        segment = NO_SEGMENT;
+        CloseHelper.quietClose(segment);
+        segment = null;
     }
 
     /**
@@ -260,6 +243,7 @@ public final class JournalReader implements AutoCloseable {
             SegmentHeader.NO_HEAD.write(head, 0);
             return true;
         }
+        noticeChanges();
         final boolean isNear = sequence >= chain.length() && sequence - chain.length() <= header.segmentFrames();
         if (!hasChain || !isNear || !advance(sequence)) {
             hasChain =
@@ -288,7 +272,7 @@ public final class JournalReader implements AutoCloseable {
      * @throws IOException if the disk fails.
      */
     public SegmentHeader segmentHeader(final long firstSequence) throws IOException {
-        return open(firstSequence) ? SegmentHeader.read(SegmentFiles.path(directory, firstSequence), channel) : null;
+        return open(firstSequence) ? segment.header() : null;
     }
 
     private boolean advance(final long sequence) throws IOException {
@@ -307,9 +291,7 @@ public final class JournalReader implements AutoCloseable {
     private boolean begin(final long firstSequence) throws IOException {
         long first = firstSequence;
         while (first >= 0 && open(first)) {
-            final SegmentHeader start = first == header.firstSequence()
-                    ? header
-                    : SegmentHeader.read(SegmentFiles.path(directory, first), channel);
+            final SegmentHeader start = first == header.firstSequence() ? header : segment.header();
             if (start != null && start.firstSequence() == first) {
                 chain.reset(first, start.chainHead());
                 return true;
@@ -340,19 +322,12 @@ public final class JournalReader implements AutoCloseable {
         if (!open(header.segmentOf(sequence))) {
             return NOT_KEPT;
         }
-        final int count =
-                (int) Math.min(ReceiptIds.MAX_COUNT, Math.min(end, segment + header.segmentFrames()) - sequence);
-        for (int i = 0; i < count; i++) {
-            final int length = StoreFiles.read(
-                    channel,
-                    receiptBytes.limit((i + 1) * ReceiptLayout.LENGTH).position(i * ReceiptLayout.LENGTH),
-                    SegmentFiles.offset(sequence + i - segment) + SealedFrameLayout.RECEIPT_OFFSET);
-            if (length < ReceiptLayout.LENGTH) {
-                return NOT_KEPT;
-            }
+        if (unproven.contains(sequence)) {
+            unproven.read(sequence, SealedFrameLayout.RECEIPT_OFFSET, receipts.bytes(ReceiptLayout.LENGTH));
+            return 1;
         }
-        substitute(receiptBytes, 0, ReceiptLayout.LENGTH, sequence, count);
-        return count;
+        final int count = storedCount(sequence, end, ReceiptIds.MAX_COUNT);
+        return count == 0 || segment.readReceipts(sequence, count, receipts) ? count : NOT_KEPT;
     }
 
     /**
@@ -364,10 +339,16 @@ public final class JournalReader implements AutoCloseable {
         return receipts.address();
     }
 
+    /** Releases the memory and the file of an idle reader until the next read. All addresses from this reader become invalid. */
+    public void trim() {
+        closeSegment();
+        frames.free();
+        receipts.free();
+    }
+
     /** Closes the files. */
     @Override
     public void close() {
-        closeSegment();
-        arena.close();
+        trim();
     }
 }

@@ -1,6 +1,5 @@
 package io.venation.journal;
 
-import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
@@ -9,11 +8,9 @@ import io.venation.receipt.ReceiptLayout;
 import io.venation.seal.FrameVerifier;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import org.agrona.CloseHelper;
 import org.agrona.collections.LongHashSet;
 
@@ -29,7 +26,7 @@ import org.agrona.collections.LongHashSet;
  *       the damaged one. A binary search finds it.
  * </ul>
  *
- * <p>The other site can be hostile. So the receipts of its frames stay in memory until they lead to the next known chain head. Until then,
+ * <p>The other site can be hostile. So its frames stay outside the segment until their receipts lead to the next known chain head. Until then,
  * these frames remain damaged for all readers, unless they match the receipts on the disk. If the file of the next segment is missing, no
  * chain head can be compared, and the repair accepts the frames without a proof.
  */
@@ -110,7 +107,7 @@ public final class JournalRepair implements AutoCloseable {
      * @throws IOException if the disk fails.
      */
     public long find(final long sequence) throws IOException {
-        return unproven.receipts.containsKey(sequence) ? 0 : read(sequence);
+        return unproven.contains(sequence) ? 0 : read(sequence);
     }
 
     /** Does the same, also for a frame that is not proven yet. */
@@ -152,6 +149,7 @@ public final class JournalRepair implements AutoCloseable {
             return Result.REFUSED;
         }
         reader.reopen();
+        unproven.retainGeneration(control.generation());
         final long first = control.header().segmentOf(sequence);
         if (segment != first) {
             dropForeignHeader();
@@ -170,14 +168,13 @@ public final class JournalRepair implements AutoCloseable {
         }
         final long end = first + control.header().segmentFrames();
         long damaged = sequence + 1 == end ? JournalControl.NOT_DAMAGED : nextDamaged(sequence + 1);
-        if (damaged == JournalControl.NOT_DAMAGED && !isChained(first)) {
+        if (damaged == JournalControl.NOT_DAMAGED && !tryFinish()) {
             damaged = nextDamaged(first);
             if (damaged == JournalControl.NOT_DAMAGED) {
                 return search(sequence, address, chainHead);
             }
         }
         if (damaged == JournalControl.NOT_DAMAGED) {
-            writeReceipts();
             damaged = end < control.durable() && !reader.isInGap(end) && reader.segmentHeader(end) == null
                     ? end
                     : JournalControl.NOT_DAMAGED;
@@ -189,7 +186,7 @@ public final class JournalRepair implements AutoCloseable {
     /** Returns the frame that another site must send next, or {@link JournalControl#NOT_DAMAGED}. */
     public long wanted() {
         final long reported = control.damaged(); // readers report a frame again until its receipt is proven
-        return unproven.receipts.containsKey(reported)
+        return unproven.contains(reported)
                         && unproven.next != JournalControl.NOT_DAMAGED
                         && control.header().segmentOf(unproven.next)
                                 == control.header().segmentOf(reported)
@@ -250,53 +247,44 @@ public final class JournalRepair implements AutoCloseable {
         }
         final Path path = SegmentFiles.path(directory, segment);
         try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            StoreFiles.write(channel, origin.at(segment, head).page(), 0);
+            StoreFiles.write(channel, origin.at(segment, head).page(control.format()), 0);
             StoreFiles.PLAIN.force(path, channel);
         }
         hasNewHeader = true;
         return Result.REPAIRED;
     }
 
-    /** Writes a frame of the other site, but leaves the receipt on the disk as it is. */
+    /** Writes a frame of the other site if the receipt on the disk proves it. Otherwise the frame waits for its proof. */
     private void write(final long sequence, final long address) throws IOException {
-        final Path path = SegmentFiles.path(directory, segment);
-        final long offset = SegmentFiles.offset(sequence - segment);
-        final byte[] own = new byte[ReceiptLayout.LENGTH];
-        try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            StoreFiles.read(channel, ByteBuffer.wrap(own), offset + SealedFrameLayout.RECEIPT_OFFSET);
-            StoreFiles.write(channel, OffHeap.buffer(address, SealedFrameLayout.RECEIPT_OFFSET), offset);
-            StoreFiles.write(
-                    channel,
-                    OffHeap.buffer(address + SealedFrameLayout.FRAME_OFFSET, LatticeFrame.LENGTH),
-                    offset + SealedFrameLayout.FRAME_OFFSET);
-            StoreFiles.PLAIN.force(path, channel);
-        }
-        final byte[] receipt = new byte[ReceiptLayout.LENGTH];
-        OffHeap.get(address + SealedFrameLayout.RECEIPT_OFFSET, receipt, 0, receipt.length);
-        if (Arrays.equals(own, receipt)) { // the receipt on the disk proves the frame
-            unproven.receipts.remove(sequence);
-        } else {
-            unproven.receipts.put(sequence, receipt);
+        unproven.remove(sequence);
+        try (Segment file = Segment.openToWrite(directory, control, segment)) {
+            if (file.isLocated(sequence)
+                    && reader.readReceipts(sequence, sequence + 1) == 1
+                    && OffHeap.isSame(
+                            reader.receipts(), address + SealedFrameLayout.RECEIPT_OFFSET, ReceiptLayout.LENGTH)) {
+                file.replace(sequence, address);
+                file.force(StoreFiles.PLAIN);
+            } else {
+                unproven.put(directory, sequence, address);
+            }
         }
         received.add(sequence);
     }
 
-    /** Writes the receipts of the other sites to the disk, and ends the repair of the segment. */
-    private void writeReceipts() throws IOException {
-        final Path path = SegmentFiles.path(directory, segment);
-        try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.WRITE)) {
-            for (int i = 0; i < control.header().segmentFrames(); i++) {
-                final byte[] receipt = unproven.receipts.remove(segment + i);
-                if (receipt != null) {
-                    StoreFiles.write(
-                            channel,
-                            ByteBuffer.wrap(receipt),
-                            SegmentFiles.offset(i) + SealedFrameLayout.RECEIPT_OFFSET);
-                }
+    /** Writes the frames of the other sites and ends the repair, if the segment has all receipts and the chain proves them. */
+    private boolean tryFinish() throws IOException {
+        if (!isChained(segment) || reader.chainHead(segment, reader.segmentEnd(segment)) == null) {
+            return false;
+        }
+        try (Segment file = Segment.openToWrite(directory, control, segment)) {
+            if (!unproven.fitInto(file)) {
+                return false;
             }
-            StoreFiles.PLAIN.force(path, channel);
+            unproven.moveInto(file);
+            file.force(StoreFiles.PLAIN);
         }
         segment = NO_SEGMENT;
+        return true;
     }
 
     /**
@@ -315,8 +303,7 @@ public final class JournalRepair implements AutoCloseable {
         if (equalBefore == sequence && differentBefore == sequence + 1 && hasSameDigest(sequence, address)) {
             write(sequence, address);
             isReplaced = true;
-            if (isChained(segment)) {
-                writeReceipts();
+            if (tryFinish()) {
                 request(JournalControl.NOT_DAMAGED);
                 return Result.REPAIRED;
             }
@@ -347,7 +334,7 @@ public final class JournalRepair implements AutoCloseable {
     private boolean discard() throws IOException {
         boolean hadOthers = false;
         for (int i = 0; i < control.header().segmentFrames(); i++) {
-            hadOthers |= unproven.receipts.remove(segment + i) != null && !received.contains(segment + i);
+            hadOthers |= unproven.remove(segment + i) && !received.contains(segment + i);
         }
         if (hasNewHeader) {
             eraseHeader();

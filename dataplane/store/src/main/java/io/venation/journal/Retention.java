@@ -8,8 +8,8 @@ import java.nio.file.attribute.FileTime;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the size and the age of a journal. The newest segment always stays, and so do segments that still wait for their
- * acknowledgement by other sites ({@link JournalControl#requireSites}).
+ * Limits the size and the age of a journal. The segment of the last durable frame always stays, and so do later ones and
+ * those that still wait for their acknowledgement by other sites ({@link JournalControl#requireSites}).
  *
  * <p>A segment ages only while its machine runs, so a jump of the system's clock deletes no segment early. After a jump, or after the
  * machine was off, segments stay longer for a few periods of {@code ageMs}.
@@ -45,18 +45,38 @@ public record Retention(long bytes, long ageMs) {
         if (ageMs != Long.MAX_VALUE && oldestMs - nowMs > CLOCK_TOLERANCE_MS) {
             resetFutureTimes(directory, segments, nowMs);
         }
-        final long segmentLength = SegmentFiles.offset(control.header().segmentFrames());
+        final int excessCount = excessCount(directory, control, segments);
         for (int i = 0; i < segments.length - 1 && segments[i + 1] <= control.deletable(); i++) {
             final Path path = SegmentFiles.path(directory, segments[i]);
             final boolean isOld = timeMs - SegmentFiles.modifiedMs(directory, segments[i]) > ageMs;
-            if (!isOld && (segments.length - i) * segmentLength <= bytes) {
+            if (!isOld && i >= excessCount) {
                 break;
             }
             control.first(Math.max(control.first(), segments[i + 1])); // another process may delete segments too
             Files.deleteIfExists(path);
         }
-        SegmentFiles.deleteHeads(directory, control.first()); // a killed process can have left some
+        SegmentFiles.delete(directory, SegmentFiles.HEADS_PREFIX, 0, control.first()); // also those left by a kill
         JournalGap.delete(directory, 0, control.first());
+    }
+
+    /** Returns how many of the oldest segments exceed the size. The newest still grows, so it counts with its expected length. */
+    private int excessCount(final Path directory, final JournalControl control, final long[] segments)
+            throws IOException {
+        final int last = segments.length - 1;
+        if (bytes == Long.MAX_VALUE || last < 1) {
+            return 0;
+        }
+        final long expected = control.format() == SegmentFormat.PADDED_BYTES
+                ? PaddedSegment.length(control.header().segmentFrames())
+                : SegmentFiles.length(directory, segments[last - 1]);
+        long total = Math.max(expected, SegmentFiles.length(directory, segments[last]));
+        for (int i = last - 1; i >= 0; i--) {
+            total += SegmentFiles.length(directory, segments[i]);
+            if (total > bytes) {
+                return i + 1;
+            }
+        }
+        return 0;
     }
 
     /** Lets segments age from now on if they were written before the clock was set back. Their times are in the future. */

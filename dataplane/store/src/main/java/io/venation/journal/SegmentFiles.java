@@ -1,23 +1,27 @@
 package io.venation.journal;
 
-import io.venation.frame.SealedFrameLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Names the files of the segments of a journal, and locates frames in them. */
+/** Names the files of the segments of a journal. */
 public final class SegmentFiles {
-    private static final String PREFIX = "frames-";
-    private static final String HEADS_PREFIX = "heads-";
-    private static final String NUMBER_PATTERN = "\\d{16}";
+    static final String PREFIX = "frames-";
+    static final String HEADS_PREFIX = "heads-";
+    private static final Pattern NUMBER = Pattern.compile("\\d{16}");
 
     private SegmentFiles() {}
 
     static Path path(final Path directory, final long firstSequence) {
-        return directory.resolve(PREFIX + String.format(Locale.ROOT, "%016d", firstSequence));
+        return path(directory, PREFIX, firstSequence);
+    }
+
+    static Path path(final Path directory, final String prefix, final long number) {
+        return directory.resolve(prefix + String.format(Locale.ROOT, "%016d", number));
     }
 
     /**
@@ -28,14 +32,14 @@ public final class SegmentFiles {
      * @return the path. The file need not exist.
      */
     public static Path headsPath(final Path directory, final long firstSequence) {
-        return directory.resolve(HEADS_PREFIX + String.format(Locale.ROOT, "%016d", firstSequence));
+        return path(directory, HEADS_PREFIX, firstSequence);
     }
 
-    /** Deletes the files for signatures of all segments before a sequence. */
-    static void deleteHeads(final Path directory, final long end) throws IOException {
-        for (final long first : list(directory, HEADS_PREFIX)) {
-            if (first < end) {
-                Files.deleteIfExists(headsPath(directory, first));
+    /** Deletes the files with a prefix whose numbers are in a range. */
+    static void delete(final Path directory, final String prefix, final long from, final long end) throws IOException {
+        for (final long number : list(directory, prefix)) {
+            if (number >= from && number < end) {
+                Files.deleteIfExists(path(directory, prefix, number));
             }
         }
     }
@@ -49,7 +53,8 @@ public final class SegmentFiles {
     static long[] list(final Path directory, final String prefix) throws IOException {
         try (Stream<Path> paths = Files.list(directory)) {
             return paths.map(path -> path.getFileName().toString())
-                    .filter(name -> name.matches(prefix + NUMBER_PATTERN))
+                    .filter(name -> name.startsWith(prefix)
+                            && NUMBER.matcher(name.substring(prefix.length())).matches())
                     .mapToLong(name -> Long.parseLong(name.substring(prefix.length())))
                     .sorted()
                     .toArray();
@@ -65,8 +70,12 @@ public final class SegmentFiles {
         }
     }
 
-    /** Returns the offset of a frame in its file. */
-    static long offset(final long index) {
-        return SegmentHeader.PAGE_LENGTH + index * SealedFrameLayout.LENGTH;
+    /** Returns the bytes of a segment; 0 if it is not kept. */
+    static long length(final Path directory, final long firstSequence) throws IOException {
+        try {
+            return Files.size(path(directory, firstSequence));
+        } catch (final NoSuchFileException e) {
+            return 0;
+        }
     }
 }

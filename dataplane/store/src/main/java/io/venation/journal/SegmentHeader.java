@@ -27,14 +27,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param chainHead     head of the receipt chain before the first frame.
  */
 public record SegmentHeader(UUID streamId, Suite suite, int segmentFrames, long firstSequence, Digest chainHead) {
-    /** Bytes before the first frame of a segment. */
+    /** Bytes of the first page of a segment. */
     public static final int PAGE_LENGTH = 4_096;
 
     /** Head of an empty receipt chain. */
     public static final Digest NO_HEAD = new Digest(0, 0, 0, 0);
 
     private static final byte[] MAGIC = "VENJOURN".getBytes(StandardCharsets.US_ASCII);
-    private static final int VERSION = 1;
     private static final int CHECKSUM_OFFSET = SegmentHeaderEncoder.checksumEncodingOffset();
     /** 13 GB. */
     private static final int SEGMENT_FRAMES_LIMIT = 1 << 20;
@@ -54,15 +53,15 @@ public record SegmentHeader(UUID streamId, Suite suite, int segmentFrames, long 
     }
 
     /** Returns the encoded page, with position 0 and limit 4,096. */
-    ByteBuffer page() {
+    ByteBuffer page(final SegmentFormat format) {
         final ByteBuffer page = ByteBuffer.allocate(PAGE_LENGTH);
         final byte[] head = chainHead.toBytes();
         final SegmentHeaderEncoder encoder = new SegmentHeaderEncoder()
                 .wrap(new UnsafeBuffer(page), 0)
                 .putMagic(MAGIC, 0, MAGIC.length)
-                .version(VERSION)
+                .version(format.version)
                 .suite((short) suite.toByte())
-                .reserved((short) 0)
+                .reserved(format.contentCode())
                 .segmentFrames(segmentFrames)
                 .putStreamId(bytes(streamId), 0, 2 * Long.BYTES)
                 .firstSequence(firstSequence)
@@ -105,10 +104,7 @@ public record SegmentHeader(UUID streamId, Suite suite, int segmentFrames, long 
         if ((int) decoder.checksum() != checksum(page) || !isSegment(page.get(0), page.get(1))) {
             return null;
         }
-        if (decoder.version() != VERSION) {
-            throw new StoreException(
-                    path, "has version " + decoder.version() + ". This program reads only version " + VERSION);
-        }
+        SegmentFormat.of(path, page); // rejects an unknown one
         if (!Suite.isByte(decoder.suite())) {
             throw new StoreException(path, "has the unknown suite " + decoder.suite());
         }

@@ -34,16 +34,14 @@ final class TailRecovery {
             return control;
         }
         final long[] segments = SegmentFiles.list(directory);
-        final JournalControl created = JournalControl.create(directory, anyHeader(directory, segments), files);
-        created.first(segments[0]);
-        return created;
-    }
-
-    private static SegmentHeader anyHeader(final Path directory, final long... segments) throws IOException {
         for (final long first : segments) {
-            final SegmentHeader header = SegmentHeader.read(SegmentFiles.path(directory, first));
+            final Path path = SegmentFiles.path(directory, first);
+            final SegmentHeader header = SegmentHeader.read(path);
             if (header != null) {
-                return header;
+                final JournalControl created =
+                        JournalControl.create(directory, header, SegmentFormat.read(path), files);
+                created.first(segments[0]);
+                return created;
             }
         }
         throw new StoreException(directory, "the headers of all its files are damaged. Restore it from another site");
@@ -98,6 +96,7 @@ final class TailRecovery {
             return next;
         }
         requireOwn(segments[last]);
+        restoreContent(SegmentFiles.path(directory, segments[last]));
         return segmentEnd(reader, segments[last], durable);
     }
 
@@ -117,16 +116,35 @@ final class TailRecovery {
         }
     }
 
+    /** The header of a segment has a checksum, and the field in the control file has none. */
+    private void restoreContent(final Path segment) throws IOException {
+        final SegmentFormat format = SegmentFormat.read(segment);
+        if (format == null) {
+            return;
+        }
+        if (format.version != control.format().version) {
+            throw new StoreException(
+                    segment,
+                    "has format " + format.version
+                            + ", unlike its journal. Move it to another directory, and fetch its frames with `venation link sink`");
+        }
+        control.content(format.content);
+    }
+
     /** Returns the end of the complete frames in the last segment. Verifies those that may not be durable. */
     private long segmentEnd(final JournalReader reader, final long first, final long durable) throws IOException {
-        final long present = (Files.size(SegmentFiles.path(directory, first)) - SegmentHeader.PAGE_LENGTH)
-                / SealedFrameLayout.LENGTH;
-        final long end = first + Math.min(present, control.header().segmentFrames());
+        final long end;
+        try (Segment segment = Segment.openToRead(directory, control, first)) {
+            end = segment.end();
+        }
         final FrameVerifier verifier =
                 new FrameVerifier(kernels, control.header().suite());
         long next = Math.min(end, Math.max(first, durable));
         while (next < end) {
             final int count = reader.read(next, end);
+            if (count == JournalReader.NOT_KEPT) {
+                break;
+            }
             final long good = verifier.verify(reader.address(), SealedFrameLayout.LENGTH, count, next, true);
             final int goodCount = Long.numberOfTrailingZeros(~good);
             next += goodCount;

@@ -1,18 +1,133 @@
 package io.venation.journal;
 
+import io.venation.frame.OffHeap;
+import io.venation.frame.SealedFrameLayout;
+import io.venation.journal.internal.FrameEntry;
+import io.venation.store.StoreFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.agrona.CloseHelper;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.LongArrayList;
 
 /**
  * Contains the progress of the repair of one journal. All its {@link JournalRepair}s share this object. So several sites can repair one
  * segment together, and a new connection continues where the last one has ended. One thread.
+ *
+ * <p>The frames of these receipts wait in a file without a name. In the segment, one with a wrong length would overwrite its neighbour.
  */
 public final class UnprovenReceipts {
-    /** By sequence: receipts of other sites, which the receipt chain has not proven yet. */
-    final Long2ObjectHashMap<byte[]> receipts = new Long2ObjectHashMap<>();
-
     /** The frame that the repair needs next. */
     long next = JournalControl.NOT_DAMAGED;
 
+    /** By sequence: frames of other sites, which the receipt chain has not proven yet. */
+    private final Long2ObjectHashMap<Slot> slots = new Long2ObjectHashMap<>();
+
+    private final LongArrayList freeOffsets = new LongArrayList();
+    /** Open only while frames wait. */
+    private FileChannel file;
+
+    private long generation;
+
+    private record Slot(long offset, int payloadLength) {}
+
     /** Creates an object without receipts. */
     public UnprovenReceipts() {}
+
+    boolean contains(final long sequence) {
+        return slots.containsKey(sequence);
+    }
+
+    /** Returns how many of {@code count} adjacent frames precede the first unproven one. */
+    int countBefore(final long sequence, final int count) {
+        for (int i = 0; i < count && !slots.isEmpty(); i++) {
+            if (contains(sequence + i)) {
+                return i;
+            }
+        }
+        return count;
+    }
+
+    /** Adds a valid sealed frame. The file is on the disk of the journal's directory. */
+    void put(final Path directory, final long sequence, final long address) throws IOException {
+        remove(sequence);
+        if (file == null) {
+            file = StoreFiles.open(
+                    Files.createTempFile(directory, "repair-", ""),
+                    StandardOpenOption.READ,
+                    StandardOpenOption.WRITE,
+                    StandardOpenOption.DELETE_ON_CLOSE);
+        }
+        if (freeOffsets.isEmpty()) {
+            freeOffsets.addLong((long) slots.size() * SealedFrameLayout.LENGTH);
+        }
+        StoreFiles.write(
+                file, OffHeap.buffer(address, SealedFrameLayout.LENGTH), freeOffsets.getLong(freeOffsets.size() - 1));
+        slots.put(sequence, new Slot(freeOffsets.popLong(), FrameEntry.storedLength(address)));
+    }
+
+    /** Fills a buffer with the bytes of a sealed frame from an offset on. */
+    void read(final long sequence, final int offset, final ByteBuffer target) throws IOException {
+        StoreFiles.read(file, target, slots.get(sequence).offset() + offset);
+    }
+
+    /** Returns whether a segment has room for its unproven frames. */
+    boolean fitInto(final Segment segment) throws IOException {
+        long from = segment.first;
+        long payloadBytes = 0;
+        for (long sequence = from; sequence <= segment.limit; sequence++) {
+            if (sequence < segment.limit && contains(sequence)) {
+                payloadBytes += slots.get(sequence).payloadLength();
+            } else if (from < sequence && !segment.hasRoom(from, sequence, payloadBytes)) {
+                return false;
+            } else {
+                from = sequence + 1;
+                payloadBytes = 0;
+            }
+        }
+        return true;
+    }
+
+    /** Moves the frames of a segment into it, after they were proven. */
+    void moveInto(final Segment segment) throws IOException {
+        try (Scratch scratch = Scratch.borrow()) {
+            for (long sequence = segment.first; sequence < segment.limit; sequence++) {
+                if (contains(sequence)) {
+                    read(sequence, 0, scratch.data.clear().limit(SealedFrameLayout.LENGTH));
+                    segment.replace(sequence, scratch.dataAddress);
+                    remove(sequence);
+                }
+            }
+        }
+    }
+
+    /** Removes a frame. Returns whether it was there. */
+    boolean remove(final long sequence) {
+        final Slot slot = slots.remove(sequence);
+        if (slots.isEmpty()) {
+            clear();
+        } else if (slot != null) {
+            freeOffsets.addLong(slot.offset());
+        }
+        return slot != null;
+    }
+
+    /** Removes all frames if the journal was rewound since the last call. */
+    void retainGeneration(final long current) {
+        if (generation != current) {
+            generation = current;
+            clear();
+        }
+    }
+
+    private void clear() {
+        slots.clear();
+        freeOffsets.clear();
+        CloseHelper.quietClose(file);
+        file = null;
+    }
 }

@@ -11,6 +11,7 @@ import io.venation.Allocation;
 import io.venation.codec.journal.JournalControlEncoder;
 import io.venation.codec.journal.PeerEntryEncoder;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.journal.internal.FrameLocation;
 import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
 import io.venation.seal.ResultCode;
@@ -40,13 +41,23 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@ParameterizedClass
+@EnumSource(
+        names = {"PADDED_BYTES", "PACKED_BYTES"},
+        value = SegmentFormat.class)
 class FrameJournalTest {
     private static final int LOSS_COUNT = Integer.getInteger("venation.store.losses", 25);
     private static final long SEED = Long.getLong("venation.store.seed", 12_288);
+
+    @Parameter
+    private SegmentFormat format;
 
     @TempDir
     private Path folder;
@@ -62,8 +73,7 @@ class FrameJournalTest {
     }
 
     private FrameJournal create(final StoreFiles files) throws IOException {
-        return FrameJournal.create(
-                directory(), NumberedFrames.header(), frames.kernels, SystemEpochClock.INSTANCE, false, files);
+        return frames.create(directory(), NumberedFrames.header(), format, false, files);
     }
 
     private FrameJournal open(final boolean isCopy) throws IOException {
@@ -104,13 +114,13 @@ class FrameJournalTest {
         frames.append(journal, 3);
         journal.abandon();
         final Path last = SegmentFiles.path(directory(), 8);
-        damage(last, SegmentFiles.offset(3) + 500); // frame 11 of 10 durable and 3 written ones
+        damage(last, FrameLocation.of(directory(), 11).payloadOffset() + 5); // of 10 durable and 3 written frames
         try (FrameJournal cut = open(false)) {
             assertEquals(11, cut.next());
         }
         frames.check(directory(), 0, 11);
         try (FileChannel file = FileChannel.open(last, java.nio.file.StandardOpenOption.WRITE)) {
-            file.truncate(SegmentFiles.offset(1) + 7);
+            file.truncate(FrameLocation.of(directory(), 9).payloadOffset() + 7);
         }
         final StoreException lost = assertThrows(StoreException.class, () -> open(false));
         assertTrue(lost.getMessage().contains("frames 9 to 10 were durable and are missing"), lost.getMessage());
@@ -131,8 +141,7 @@ class FrameJournalTest {
     /** The other site had later frames. They do not prove that new frames with these sequences are there. */
     @Test
     void shouldWriteToACopyOnlyAfterATakeOver() throws Exception {
-        try (FrameJournal copy = FrameJournal.create(
-                directory(), NumberedFrames.header(), frames.kernels, SystemEpochClock.INSTANCE, true)) {
+        try (FrameJournal copy = frames.create(directory(), NumberedFrames.header(), format, true, StoreFiles.PLAIN)) {
             frames.append(copy, 5);
             copy.control().peer("lost").durable(20, 1);
             copy.control().peer("other copy").durable(4, 1);
@@ -258,7 +267,7 @@ class FrameJournalTest {
             }
         }
         try (FrameJournal journal = open(false)) {
-            journal.retain(new Retention(SegmentFiles.offset(segment), Long.MAX_VALUE), 0);
+            journal.retain(new Retention(NumberedFrames.segmentLength(format), Long.MAX_VALUE), 0);
         }
         assertEquals(List.of(), JournalGap.list(directory()));
         frames.check(directory(), 3 * segment, 3 * segment + 2);
@@ -347,8 +356,7 @@ class FrameJournalTest {
             final String context = "seed=" + SEED + " loss=" + loss;
             final Path directory = Files.createDirectories(folder.resolve(context));
             final PowerLoss files = new PowerLoss(directory);
-            final FrameJournal journal = FrameJournal.create(
-                    directory, NumberedFrames.header(), frames.kernels, SystemEpochClock.INSTANCE, isCopy, files);
+            final FrameJournal journal = frames.create(directory, NumberedFrames.header(), format, isCopy, files);
             files.failAt(random.nextInt(1, 20));
             long durable = 0;
             long written = 0;
@@ -383,8 +391,8 @@ class FrameJournalTest {
         try (disk) {
             final Path directory = folder.resolve("disk").resolve("journal");
             final long kept;
-            try (FrameJournal journal = FrameJournal.create(
-                    directory, NumberedFrames.header(), frames.kernels, SystemEpochClock.INSTANCE, false)) {
+            try (FrameJournal journal =
+                    frames.create(directory, NumberedFrames.header(), format, false, StoreFiles.PLAIN)) {
                 frames.append(journal, 5);
                 final Path filler = disk.fill();
                 long result = frames.append(journal, 1);
@@ -403,7 +411,7 @@ class FrameJournalTest {
 
     @Test
     void shouldDeleteOldSegments() throws Exception {
-        final Retention threeSegments = new Retention(3 * SegmentFiles.offset(NumberedFrames.SEGMENT_FRAMES), 1 << 30);
+        final Retention threeSegments = new Retention(3 * NumberedFrames.segmentLength(format), 1 << 30);
         try (FrameJournal journal = create();
                 JournalControl control = JournalControl.open(directory());
                 JournalReader reader = new JournalReader(directory(), control, frames.kernels)) {
@@ -524,7 +532,7 @@ class FrameJournalTest {
         try (FrameJournal journal = create()) {
             frames.append(journal, 4 * NumberedFrames.SEGMENT_FRAMES);
             journal.control().first(2 * NumberedFrames.SEGMENT_FRAMES); // another process is deleting two segments
-            journal.retain(new Retention(3 * SegmentFiles.offset(NumberedFrames.SEGMENT_FRAMES), Long.MAX_VALUE), 0);
+            journal.retain(new Retention(3 * NumberedFrames.segmentLength(format), Long.MAX_VALUE), 0);
             assertEquals(2 * NumberedFrames.SEGMENT_FRAMES, journal.control().first());
         }
     }
@@ -552,13 +560,15 @@ class FrameJournalTest {
             frames.append(journal, 12);
         }
         final byte[] written = Files.readAllBytes(control());
-        final int end = JournalControlEncoder.damagedAgainEncodingOffset() + Long.BYTES;
+        final int end = JournalControlEncoder.fileChangesEncodingOffset() + Long.BYTES;
         for (int i = 0; i < end; i++) {
             flip(written, i, i % Byte.SIZE);
             open(false).close();
             frames.check(directory(), 0, 12);
             try (JournalControl control = JournalControl.open(directory())) {
                 assertEquals(JournalControl.NOT_DAMAGED, control.damaged());
+                assertEquals(format, control.format());
+                assertEquals(0, control.generation());
             }
         }
     }
@@ -566,7 +576,7 @@ class FrameJournalTest {
     /** Otherwise two sites would write to one stream. */
     @Test
     void shouldStayACopyAfterAFlippedBit() throws Exception {
-        FrameJournal.create(directory(), NumberedFrames.header(), frames.kernels, SystemEpochClock.INSTANCE, true)
+        frames.create(directory(), NumberedFrames.header(), format, true, StoreFiles.PLAIN)
                 .close();
         final byte[] written = Files.readAllBytes(control());
         for (int bit = 0; bit < Long.SIZE; bit++) {
@@ -614,8 +624,7 @@ class FrameJournalTest {
     void shouldAllocateNothingPerFrame() throws Exception {
         final SegmentHeader large =
                 new SegmentHeader(NumberedFrames.header().streamId(), Suite.DEFAULT, 100_000, 0, SegmentHeader.NO_HEAD);
-        try (FrameJournal journal =
-                FrameJournal.create(directory(), large, frames.kernels, SystemEpochClock.INSTANCE, false)) {
+        try (FrameJournal journal = frames.create(directory(), large, format, false, StoreFiles.PLAIN)) {
             Allocation.assertNone(() -> journal.append(frames.seal(journal.next(), 1, 0), SealedFrameLayout.LENGTH, 1));
         }
     }

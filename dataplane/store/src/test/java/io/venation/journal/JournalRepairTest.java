@@ -8,8 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.frame.SealedFrameLayout;
+import io.venation.journal.internal.FrameLocation;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.store.StoreFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -19,15 +20,24 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Repairs a journal of four full segments and a short one with the frames of an intact one. */
+@ParameterizedClass
+@EnumSource(
+        names = {"PADDED_BYTES", "PACKED_BYTES"},
+        value = SegmentFormat.class)
 final class JournalRepairTest {
     private static final int SEGMENT_COUNT = 4;
     private static final int FRAME_COUNT = SEGMENT_COUNT * NumberedFrames.SEGMENT_FRAMES + 3;
     private static final int LIMIT = 20 * FRAME_COUNT;
-    private static final long LENGTH_OFFSET = SealedFrameLayout.RECEIPT_OFFSET + ReceiptLayout.PAYLOAD_LENGTH_OFFSET;
+
+    @Parameter
+    private SegmentFormat format;
 
     @TempDir
     private Path folder;
@@ -46,8 +56,8 @@ final class JournalRepairTest {
     /** Creates a journal that contains other data in one frame. */
     private Path create(final String name, final long different) throws IOException {
         final Path directory = folder.resolve(name);
-        try (FrameJournal journal = FrameJournal.create(
-                directory, NumberedFrames.header(), frames.kernels, SystemEpochClock.INSTANCE, false)) {
+        try (FrameJournal journal =
+                frames.create(directory, NumberedFrames.header(), format, false, StoreFiles.PLAIN)) {
             while (journal.next() < FRAME_COUNT) {
                 final long seed = journal.next() == different ? 77 : 0;
                 journal.append(frames.seal(journal.next(), 1, seed), SealedFrameLayout.LENGTH, 1);
@@ -58,6 +68,11 @@ final class JournalRepairTest {
 
     private Path segment(final int index) {
         return SegmentFiles.path(damaged, (long) index * NumberedFrames.SEGMENT_FRAMES);
+    }
+
+    /** All segments have their frames at the same offsets. */
+    private FrameLocation location(final long sequence) throws IOException {
+        return FrameLocation.of(intact, sequence);
     }
 
     private void damage(final int segment, final long offset) throws IOException {
@@ -96,7 +111,7 @@ final class JournalRepairTest {
 
     private void damageReceipts(final long... sequences) throws IOException {
         for (final long sequence : sequences) {
-            damage(0, SegmentFiles.offset(sequence) + SealedFrameLayout.RECEIPT_OFFSET);
+            damage(0, location(sequence).receiptOffset());
         }
     }
 
@@ -120,7 +135,7 @@ final class JournalRepairTest {
     /** The header of the missing segment contains the chain head after the damaged receipt. */
     @Test
     void shouldRepairTheSegmentBeforeAMissingOneFirst() throws Exception {
-        damage(1, SegmentFiles.offset(3) + 70);
+        damage(1, location(3).digestOffset());
         Files.delete(segment(2));
         assertEquals(1 + NumberedFrames.SEGMENT_FRAMES, repair(2 * NumberedFrames.SEGMENT_FRAMES + 5));
         assertRepaired();
@@ -139,13 +154,12 @@ final class JournalRepairTest {
     void shouldRepairTheHeaderOfTheFirstKeptSegment() throws Exception {
         final long first = 2 * NumberedFrames.SEGMENT_FRAMES;
         try (JournalControl control = JournalControl.open(damaged)) {
-            final Retention threeSegments =
-                    new Retention(3 * SegmentFiles.offset(NumberedFrames.SEGMENT_FRAMES), Long.MAX_VALUE);
+            final Retention threeSegments = new Retention(3 * NumberedFrames.segmentLength(format), Long.MAX_VALUE);
             threeSegments.apply(damaged, control, System.currentTimeMillis(), 0);
             assertEquals(first, control.first());
         }
         damage(2, 40);
-        damage(2, SegmentFiles.offset(3) + 200);
+        damage(2, location(3).payloadOffset() + 9);
         repair(first + 3, create("other", 1));
         try (JournalControl control = JournalControl.open(damaged);
                 JournalReader reader = new JournalReader(damaged, control, frames.kernels)) {
@@ -161,7 +175,7 @@ final class JournalRepairTest {
     void shouldNotReplaceADamagedFrameByOneOfAnotherHistory(final long sequence) throws Exception {
         damage(
                 (int) sequence / NumberedFrames.SEGMENT_FRAMES,
-                SegmentFiles.offset(sequence % NumberedFrames.SEGMENT_FRAMES) + SealedFrameLayout.RECEIPT_OFFSET);
+                location(sequence).receiptOffset());
         repair(sequence, create("other", sequence));
         try (JournalControl control = JournalControl.open(damaged);
                 JournalRepair repair = new JournalRepair(damaged, control, frames.kernels)) {
@@ -172,7 +186,7 @@ final class JournalRepairTest {
         assertRepaired();
     }
 
-    /** Each frame is valid. Only the receipt chain covers the length of a payload. */
+    /** In format 1, each frame stays valid, because only the receipt chain covers the length of a payload. */
     @ParameterizedTest
     @ValueSource(strings = {"0", "7", "3,4", "0,7", "0,1,2,3,4,5,6,7", "33", "32,34"})
     void shouldRepairChangedLengths(final String sequences) throws Exception {
@@ -181,13 +195,14 @@ final class JournalRepairTest {
         for (final long sequence : changed) {
             damage(
                     (int) sequence / NumberedFrames.SEGMENT_FRAMES,
-                    SegmentFiles.offset(sequence % NumberedFrames.SEGMENT_FRAMES) + LENGTH_OFFSET);
+                    location(sequence).lengthOffset());
         }
         final long first = changed[0] - changed[0] % NumberedFrames.SEGMENT_FRAMES;
         try (JournalControl control = JournalControl.open(damaged);
                 JournalRepair repair = new JournalRepair(damaged, control, frames.kernels)) {
-            assertEquals(JournalControl.NOT_DAMAGED, repair.nextDamaged(first));
-            assertEquals(first, repair.findDamage(first));
+            final boolean isHidden = format == SegmentFormat.PADDED_BYTES;
+            assertEquals(isHidden ? JournalControl.NOT_DAMAGED : changed[0], repair.nextDamaged(first));
+            assertEquals(isHidden ? first : changed[0], repair.findDamage(first));
         }
         assertEquals(changed.length, repair(first));
         assertRepaired();
@@ -196,7 +211,7 @@ final class JournalRepairTest {
     /** The other site sends one frame, and no more. */
     @Test
     void shouldNotKeepAFrameBeforeItIsProven() throws Exception {
-        damage(0, SegmentFiles.offset(3) + SealedFrameLayout.RECEIPT_OFFSET);
+        damage(0, location(3).receiptOffset());
         try (JournalControl control = JournalControl.open(damaged);
                 JournalRepair repair = new JournalRepair(damaged, control, frames.kernels);
                 JournalRepair reader = new JournalRepair(damaged, control, frames.kernels)) {
@@ -227,7 +242,7 @@ final class JournalRepairTest {
     /** Otherwise two requests of a sink could let the source read all receipts of its journal. */
     @Test
     void shouldReadOnlyOneSegmentForADistantChainHead() throws Exception {
-        damage(1, SegmentFiles.offset(3) + 70);
+        damage(1, location(3).digestOffset());
         final long distant = 3L * NumberedFrames.SEGMENT_FRAMES + 2;
         try (JournalControl control = JournalControl.open(damaged);
                 JournalRepair repair = new JournalRepair(damaged, control, frames.kernels)) {
@@ -284,7 +299,7 @@ final class JournalRepairTest {
             for (int i = 0; result != JournalRepair.Result.REFUSED; i++) {
                 assertTrue(i < LIMIT, "it must end");
                 final long sequence = first.wanted();
-                final JournalRepair site = sequence == 3 && !unproven.receipts.containsKey(3L) ? first : second;
+                final JournalRepair site = sequence == 3 && !unproven.contains(3) ? first : second;
                 result = site.replace(sequence, frames.seal(sequence, 1, 77), SegmentHeader.NO_HEAD);
             }
         }
@@ -293,8 +308,8 @@ final class JournalRepairTest {
     /** Its receipt on the disk proves it, although the segment has more damage. */
     @Test
     void shouldProvideARepairedPayloadAtOnce() throws Exception {
-        damage(0, SegmentFiles.offset(3) + SealedFrameLayout.FRAME_OFFSET);
-        damage(0, SegmentFiles.offset(5) + SealedFrameLayout.FRAME_OFFSET);
+        damage(0, location(3).payloadOffset());
+        damage(0, location(5).payloadOffset());
         try (JournalControl control = JournalControl.open(damaged);
                 JournalRepair repair = new JournalRepair(damaged, control, frames.kernels)) {
             repair.replace(3, frames.seal(3, 1, 0), repair.chainHead(3));
@@ -308,7 +323,7 @@ final class JournalRepairTest {
         damage(2, 40);
         try (JournalControl control = JournalControl.open(damaged);
                 JournalRepair hostile = new JournalRepair(damaged, control, frames.kernels)) {
-            new Retention(3 * SegmentFiles.offset(NumberedFrames.SEGMENT_FRAMES), Long.MAX_VALUE)
+            new Retention(3 * NumberedFrames.segmentLength(format), Long.MAX_VALUE)
                     .apply(damaged, control, System.currentTimeMillis(), 0);
             assertEquals(
                     JournalRepair.Result.PENDING,

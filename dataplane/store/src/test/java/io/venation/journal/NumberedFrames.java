@@ -6,16 +6,19 @@ import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
+import io.venation.journal.internal.FrameEntry;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptChain;
 import io.venation.receipt.Suite;
 import io.venation.seal.FrameSealer;
 import io.venation.seal.FrameVerifier;
+import io.venation.store.StoreFiles;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.UUID;
+import org.agrona.concurrent.SystemEpochClock;
 
 /** Seals frames that contain their sequence, appends them to a journal, and checks a journal of such frames. */
 final class NumberedFrames {
@@ -30,6 +33,32 @@ final class NumberedFrames {
 
     static SegmentHeader header() {
         return new SegmentHeader(new UUID(1, 2), Suite.DEFAULT, SEGMENT_FRAMES, 0, SegmentHeader.NO_HEAD);
+    }
+
+    /** Creates a journal in a format. Only an earlier release creates format 1, so this method writes its control file. */
+    FrameJournal create(
+            final Path directory,
+            final SegmentHeader header,
+            final SegmentFormat format,
+            final boolean isCopy,
+            final StoreFiles files)
+            throws IOException {
+        final FrameJournal journal =
+                FrameJournal.create(directory, header, kernels, SystemEpochClock.INSTANCE, isCopy, files);
+        if (format != SegmentFormat.PADDED_BYTES) {
+            journal.declare(format.content);
+            return journal;
+        }
+        journal.close();
+        JournalControl.create(directory, header, format, files).close();
+        return FrameJournal.open(directory, kernels, SystemEpochClock.INSTANCE, isCopy, files);
+    }
+
+    /** Returns the bytes of a full segment of these frames. */
+    static long segmentLength(final SegmentFormat format) {
+        final long frameLength =
+                format == SegmentFormat.PADDED_BYTES ? SealedFrameLayout.LENGTH : FrameEntry.LENGTH + 16;
+        return SegmentHeader.PAGE_LENGTH + SEGMENT_FRAMES * frameLength;
     }
 
     /** Seals frames, and returns their address. The seed distinguishes streams. */

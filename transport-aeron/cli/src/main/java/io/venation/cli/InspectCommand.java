@@ -1,6 +1,7 @@
 package io.venation.cli;
 
 import io.venation.cli.internal.command.inspect.InspectedRecord;
+import io.venation.cli.internal.command.inspect.PackedSegmentInput;
 import io.venation.cli.internal.command.inspect.ProofPrinter;
 import io.venation.cli.internal.command.inspect.RecordInspector;
 import io.venation.cli.internal.option.KernelName;
@@ -10,6 +11,7 @@ import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.JournalGap;
 import io.venation.journal.SegmentHeader;
+import io.venation.journal.internal.FrameEntry;
 import io.venation.ledger.Epoch;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
@@ -142,6 +144,10 @@ public final class InspectCommand implements VenationCommand {
                 final SegmentHeader segment = segment(buffer.flip());
                 inspector.begin(segment);
                 printGap(segment);
+                if (FrameEntry.hasTable(buffer)) {
+                    inspectPacked(new PackedSegmentInput(channel, segment), inspector);
+                    return;
+                }
                 present = fill(channel, buffer.clear(), FIRST_BYTES);
             }
             final int length = present < FIRST_BYTES ? ReceiptLayout.LENGTH : recordLength(memory.address());
@@ -154,6 +160,19 @@ public final class InspectCommand implements VenationCommand {
                 printCutOff(inspector.next(), offset, present, length);
             }
         }
+        printSummary(inspector);
+    }
+
+    private void inspectPacked(final PackedSegmentInput input, final RecordInspector inspector) throws IOException {
+        final PackedSegmentInput.CutOff cutOff =
+                input.read((address, offset) -> print(inspector.inspect(address, SealedFrameLayout.LENGTH, offset)));
+        if (cutOff != null) {
+            printCutOff(inspector.next(), cutOff.offset(), cutOff.present(), cutOff.length());
+        }
+        printSummary(inspector);
+    }
+
+    private void printSummary(final RecordInspector inspector) {
         if (!json) {
             console.line(recordCount + " records, " + badCount + " bad, chain head " + inspector.chainHead());
         }

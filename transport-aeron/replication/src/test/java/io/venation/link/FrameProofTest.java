@@ -15,6 +15,7 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.journal.SegmentFiles;
 import io.venation.journal.SegmentHeader;
+import io.venation.journal.internal.FrameLocation;
 import io.venation.receipt.Suite;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
@@ -269,7 +270,7 @@ final class FrameProofTest {
         try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
             file.write(
                     ByteBuffer.wrap(new byte[] {77}),
-                    SegmentHeader.PAGE_LENGTH + 2L * SealedFrameLayout.LENGTH + SealedFrameLayout.RECEIPT_OFFSET + 70);
+                    FrameLocation.of(journal, SEGMENT_FRAMES + 2).digestOffset() + 6);
         }
         sign(journal, source);
         assertEquals(1, prove(SEGMENT_FRAMES - 1).nodes().size());

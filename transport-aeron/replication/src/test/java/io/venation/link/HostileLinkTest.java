@@ -24,6 +24,7 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
+import io.venation.journal.internal.FrameLocation;
 import io.venation.receipt.Suite;
 import io.venation.session.ClientSession;
 import io.venation.session.Session;
@@ -292,7 +293,7 @@ final class HostileLinkTest {
                 FileChannel.open(origin.resolve("frames-%016d".formatted(0)), StandardOpenOption.WRITE)) {
             file.write(
                     ByteBuffer.wrap(new byte[] {77}),
-                    SegmentHeader.PAGE_LENGTH + 5L * SealedFrameLayout.LENGTH + SealedFrameLayout.FRAME_OFFSET + 50);
+                    FrameLocation.of(origin, 5).payloadOffset());
         }
         try (LinkSource source = source();
                 LinkSink sink = sink("copy", false)) {

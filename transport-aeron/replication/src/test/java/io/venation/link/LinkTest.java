@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.venation.Format1Journal;
 import io.venation.SmallDisk;
 import io.venation.SmallProfile;
 import io.venation.aeron.EmbeddedDriver;
@@ -19,7 +20,7 @@ import io.venation.journal.JournalGap;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.journal.internal.FrameLocation;
 import io.venation.receipt.Suite;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
@@ -55,9 +56,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SmallProfile
 final class LinkTest {
     private static final int SEGMENT_FRAMES = 16;
-    private static final long LENGTH_OFFSET =
-            SegmentHeader.PAGE_LENGTH + SealedFrameLayout.RECEIPT_OFFSET + ReceiptLayout.PAYLOAD_LENGTH_OFFSET;
-    private static final Retention TWO_SEGMENTS = new Retention(2 * (4_096 + SEGMENT_FRAMES * 12_448L), Long.MAX_VALUE);
+    private static final Retention TWO_SEGMENTS = new Retention(2 * (4_096 + SEGMENT_FRAMES * 100L), Long.MAX_VALUE);
 
     @TempDir
     private Path folder;
@@ -308,7 +307,8 @@ final class LinkTest {
         final byte[] bytes = Files.readAllBytes(origin.resolve(segment));
         final int half = SealedFrameLayout.LENGTH / 2;
         Files.write(origin.resolve(segment), Arrays.copyOf(bytes, bytes.length + half));
-        Files.write(copy.resolve(segment), Arrays.copyOf(bytes, bytes.length - 5 * half));
+        Files.write(copy.resolve(segment), Arrays.copyOf(bytes, (int)
+                FrameLocation.of(copy, 7).payloadOffset()));
         write(10);
         try (LinkSource source = source(origin, 0);
                 LinkSink sink = sink("copy", false)) {
@@ -498,6 +498,22 @@ final class LinkTest {
         }
     }
 
+    /** Replaces the empty origin, and creates copies. Only in format 1 does a frame with a changed length stay valid. */
+    private void useFormat1(final String... copies) throws IOException {
+        final SegmentHeader header =
+                new SegmentHeader(UUID.randomUUID(), Suite.DEFAULT, SEGMENT_FRAMES, 0, SegmentHeader.NO_HEAD);
+        Files.delete(origin.resolve("control"));
+        Format1Journal.create(origin, header, false);
+        for (final String copy : copies) {
+            Format1Journal.create(folder.resolve(copy), header, true);
+        }
+    }
+
+    /** Locates a frame of the second segment. */
+    private FrameLocation location(final int index) throws IOException {
+        return FrameLocation.of(origin, (long) SEGMENT_FRAMES + index);
+    }
+
     private static void damage(final Path directory, final long offset) throws IOException {
         damage(directory, SEGMENT_FRAMES, offset);
     }
@@ -530,9 +546,9 @@ final class LinkTest {
                 LinkSink sink = sink("copy", false);
                 LinkSink other = sink("intact", false)) {
             Turns.until(() -> hasAll(source, "copy", "intact"), source, sink, other);
-            damage(directory, 4_096 + 3 * 12_448 + 200);
-            damage(directory, 4_096 + 3 * 12_448 + 70);
-            damage(directory, 4_096 + 7 * 12_448 + 12_000);
+            damage(directory, location(3).payloadOffset());
+            damage(directory, location(3).digestOffset());
+            damage(directory, location(7).lengthOffset());
             damage(directory, 40);
             try (JournalControl control = JournalControl.open(directory)) {
                 assertEquals(LinkReader.DAMAGED, read(directory, 0));
@@ -552,12 +568,13 @@ final class LinkTest {
     @ParameterizedTest
     @ValueSource(strings = {"origin", "copy"})
     void shouldFetchTheOriginalLengthOfAPayload(final String damaged) throws Exception {
+        useFormat1("copy");
         write(2 * SEGMENT_FRAMES + 3);
         final Path directory = folder.resolve(damaged);
         try (LinkSource source = source(origin, 0);
                 LinkSink sink = sink("copy", false)) {
             Turns.until(() -> hasAll(source, "copy"), source, sink);
-            damage(directory, LENGTH_OFFSET + 5 * 12_448);
+            damage(directory, location(5).lengthOffset());
             final StoreException changed = assertThrows(StoreException.class, () -> read(directory, 0));
             assertTrue(changed.getMessage().contains("does not have its original length"), changed.getMessage());
             try (JournalControl control = JournalControl.open(directory)) {
@@ -570,14 +587,18 @@ final class LinkTest {
     }
 
     /** A new sink would accept each frame. It gets them after another sink has repaired the source. */
-    @Test
-    void shouldNotSendAPayloadWithAnotherLength() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldNotSendAPayloadWithAnotherLength(final int format) throws Exception {
+        if (format == 1) {
+            useFormat1("copy", "late");
+        }
         write(2 * SEGMENT_FRAMES);
         try (LinkSource source = source(origin, 0);
                 LinkSink sink = sink("copy", false);
                 LinkSink late = sink("late", false)) {
             Turns.until(() -> hasAll(source, "copy"), source, sink);
-            damage(origin, LENGTH_OFFSET + 5 * 12_448);
+            damage(origin, location(5).lengthOffset());
             Turns.until(() -> hasAll(source, "late"), source, sink, late);
         }
         assertSame(folder.resolve("copy"), origin);
@@ -607,8 +628,8 @@ final class LinkTest {
             try (LinkSink sink = sink("copy", false)) {
                 Turns.until(() -> hasAll(source, "copy"), source, sink);
             }
-            damage(origin, 4_096 + 3 * 12_448 + SealedFrameLayout.RECEIPT_OFFSET);
-            damage(origin, 4_096 + 5 * 12_448 + SealedFrameLayout.RECEIPT_OFFSET + 40);
+            damage(origin, location(3).receiptOffset());
+            damage(origin, location(5).digestOffset());
             write(3);
             try (LinkSink sink = sink("copy", false)) {
                 Turns.until(() -> hasAll(source, "copy"), source, sink);
@@ -626,7 +647,7 @@ final class LinkTest {
                 LinkSink sink = sink("copy", false);
                 LinkSink late = sink("late", false)) {
             Turns.until(() -> hasAll(source, "copy"), source, sink);
-            damage(origin, 4_096 + 3 * 12_448 + 200);
+            damage(origin, location(3).payloadOffset());
             Turns.until(() -> hasAll(source, "late"), source, sink, late);
         }
         assertSame(folder.resolve("copy"), origin);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import io.venation.Format1Journal;
 import io.venation.aeron.FreePort;
 import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
@@ -20,6 +21,7 @@ import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
 import io.venation.metrics.Metric;
 import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.Suite;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
@@ -30,6 +32,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.UUID;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Tag;
@@ -109,6 +112,10 @@ final class LinkCommandTest {
     /** The digest of a frame does not cover the length of its payload. */
     @Test
     void shouldReportAChangedLength() throws Exception {
+        Format1Journal.create(
+                Path.of(journal()),
+                new SegmentHeader(new UUID(1, 2), Suite.DEFAULT, 16, 0, SegmentHeader.NO_HEAD),
+                false);
         assertEquals(0, linkWithInput(bytes(20), "write", journal()).exitCode());
         final long lengthOffset =
                 SegmentHeader.PAGE_LENGTH + SealedFrameLayout.RECEIPT_OFFSET + ReceiptLayout.PAYLOAD_LENGTH_OFFSET;

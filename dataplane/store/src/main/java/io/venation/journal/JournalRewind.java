@@ -1,0 +1,197 @@
+package io.venation.journal;
+
+import io.venation.frame.SealedFrameLayout;
+import io.venation.hashing.FrameKernels;
+import io.venation.message.internal.MessageLayout;
+import io.venation.receipt.Digest;
+import io.venation.seal.FrameVerifier;
+import io.venation.store.StoreException;
+import io.venation.store.StoreFiles;
+import io.venation.store.internal.SystemError;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * Removes the frames after a fork, in steps that are each durable before the next one starts:
+ *
+ * <ol>
+ *   <li>Save the tail under a pending name.
+ *   <li>Record the fork in the history. This step commits the rewind.
+ *   <li>Lower the positions, and raise the generation.
+ *   <li>Remove frames and signatures.
+ *   <li>Give the tail its final name.
+ * </ol>
+ *
+ * <p>After an interruption, {@link #settle} undoes step 1 or repeats steps 3 to 5. These need no space on the disk. One thread, which
+ * must have the lock of the journal.
+ */
+final class JournalRewind {
+    /** Bytes of a {@code SignedHead} in link.xml. */
+    private static final int SIGNED_HEAD_LENGTH = 208;
+    /** Offset of its number of frames, u32. */
+    private static final int SIGNED_SIZE_OFFSET = 12;
+
+    private final Path directory;
+    private final JournalControl control;
+    private final FrameKernels kernels;
+    private final StoreFiles files;
+
+    /** The first frame to save, and the first message that a rewind removes. */
+    private record TailStart(long sequence, long messageNumber) {}
+
+    JournalRewind(
+            final Path directory, final JournalControl control, final FrameKernels kernels, final StoreFiles files) {
+        this.directory = directory;
+        this.control = control;
+        this.kernels = kernels;
+        this.files = files;
+    }
+
+    /** Takes steps 1 and 2. All frames must be durable. Call {@link #settle} afterwards, also after an exception. */
+    JournalFork commit(final long sequence, final TakeOver takeOver) throws IOException {
+        final JournalHistory history = JournalHistory.read(directory);
+        if (history.hasFollowed(takeOver)) {
+            throw refusal("it has followed the take-over at frame " + takeOver.sequence() + " before");
+        }
+        control.isRewinding(true);
+        try (JournalReader reader = new JournalReader(directory, control, kernels)) {
+            final Digest head =
+                    sequence < control.first() || sequence >= control.written() ? null : reader.chainHead(sequence);
+            if (head == null) {
+                throw refusal("it does not contain frame " + sequence);
+            }
+            final Digest takenHead = takeOver.sequence() <= sequence ? reader.chainHead(takeOver.sequence()) : null;
+            if (takenHead != null && !takenHead.equals(takeOver.chainHead())) {
+                throw refusal("the take-over at frame " + takeOver.sequence() + " belongs to another history");
+            }
+            final TailStart start = control.content() == StreamContent.MESSAGES
+                    ? messageStart(reader, sequence)
+                    : new TailStart(sequence, -1);
+            final JournalFork fork =
+                    new JournalFork(nextGeneration(history), sequence, start.messageNumber, takeOver.id());
+            SavedTail.save(
+                    directory,
+                    control,
+                    Math.max(control.first(), start.sequence),
+                    SavedTail.pendingPath(directory, fork.generation()),
+                    files);
+            history.add(fork, head);
+            history.add(takeOver);
+            history.write(files);
+            return fork;
+        } catch (final IOException e) {
+            throw SystemError.isDiskFull(e)
+                    ? new StoreException(
+                            directory,
+                            "the disk has no space to save the frames from " + sequence
+                                    + " on. Free some space, and rewind again")
+                    : e;
+        }
+    }
+
+    private StoreException refusal(final String reason) {
+        return new StoreException(
+                directory, "cannot be rewound, because " + reason + ". Copy the stream into a new directory");
+    }
+
+    /** If the frames at the fork are damaged, this method saves more frames and invalidates more positions than necessary. */
+    private TailStart messageStart(final JournalReader reader, final long fork) throws IOException {
+        final FrameVerifier verifier =
+                new FrameVerifier(kernels, control.header().suite());
+        final long frame = reader.address() + SealedFrameLayout.FRAME_OFFSET;
+        for (long sequence = fork;
+                sequence >= control.first()
+                        && reader.hasSegment(control.header().segmentOf(sequence));
+                sequence--) {
+            if (reader.read(sequence, sequence + 1) == 1
+                    && verifier.verify(reader.address(), SealedFrameLayout.LENGTH, 1, sequence, true) == 1
+                    && MessageLayout.isValid(frame)) {
+                return new TailStart(
+                        sequence - MessageLayout.earlierFrames(frame),
+                        sequence == fork ? MessageLayout.firstNumber(frame) : MessageLayout.nextNumber(frame));
+            }
+        }
+        return new TailStart(fork, 0);
+    }
+
+    /** Skips the generations of existing tails, because the operator can have deleted a damaged history. */
+    private long nextGeneration(final JournalHistory history) {
+        long generation = Math.max(history.generation(), control.generation()) + 1;
+        while (Files.exists(SavedTail.path(directory, generation), LinkOption.NOFOLLOW_LINKS)) {
+            generation++;
+        }
+        return generation;
+    }
+
+    /** Finishes a committed rewind, and removes the files of any other one. Force the directory before the next append. */
+    void settle() throws IOException {
+        final JournalHistory history = JournalHistory.read(directory);
+        final long generation = history.generation();
+        final Path pending = SavedTail.pendingPath(directory, generation);
+        if (generation > 0 && Files.exists(pending)) {
+            files.forceDirectory(directory); // the last writer may have failed to force the history
+            publish(history.lastFork(), generation);
+            truncate(history.lastFork().sequence(), pending);
+            Files.move(pending, SavedTail.path(directory, generation), StandardCopyOption.ATOMIC_MOVE);
+        }
+        control.generation(Math.max(control.generation(), generation)); // the control file can be new
+        SavedTail.delete(SavedTail.pendingPath(directory, nextGeneration(history)));
+        control.isRewinding(false);
+    }
+
+    private void publish(final JournalControl.Position fork, final long generation) throws IOException {
+        control.isCopy(true);
+        control.end(fork);
+        control.generation(generation); // a reader that sees it also sees the lower positions
+        control.removePeersBeyond(fork.sequence());
+        if (control.damaged() >= fork.sequence()) {
+            control.damaged(JournalControl.NOT_DAMAGED);
+        }
+        control.force(files);
+    }
+
+    private void truncate(final long fork, final Path tail) throws IOException {
+        final long first = control.header().segmentOf(fork);
+        SegmentFiles.delete(directory, SegmentFiles.PREFIX, first + 1, Long.MAX_VALUE);
+        SegmentFiles.delete(directory, SegmentFiles.HEADS_PREFIX, first + 1, Long.MAX_VALUE);
+        JournalGap.delete(directory, fork, Long.MAX_VALUE);
+        if (Files.exists(SegmentFiles.path(directory, first))) {
+            try (Segment segment = Segment.openToWrite(directory, control, first)) {
+                segment.truncate(fork);
+                segment.force(files);
+            }
+        }
+        keepSignatures(SegmentFiles.headsPath(tail, first), SegmentFiles.headsPath(directory, first), fork - first);
+        files.forceDirectory(directory);
+        control.onFilesReplaced();
+        control.onTakeOversChanged();
+    }
+
+    /** Keeps the signatures of up to {@code frameCount} frames. It reads the saved file, because an interruption can tear the other. */
+    private void keepSignatures(final Path saved, final Path path, final long frameCount) throws IOException {
+        final ByteBuffer all = ByteBuffer.wrap(Files.exists(saved) ? Files.readAllBytes(saved) : new byte[0])
+                .order(ByteOrder.LITTLE_ENDIAN);
+        final ByteBuffer kept = ByteBuffer.allocate(all.limit());
+        for (int offset = 0; offset <= all.limit() - SIGNED_HEAD_LENGTH; offset += SIGNED_HEAD_LENGTH) {
+            if (Integer.toUnsignedLong(all.getInt(offset + SIGNED_SIZE_OFFSET)) <= frameCount) {
+                kept.put(all.slice(offset, SIGNED_HEAD_LENGTH));
+            }
+        }
+        if (kept.position() == 0) {
+            Files.deleteIfExists(path);
+            return;
+        }
+        try (FileChannel file = StoreFiles.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            StoreFiles.write(file, kept.flip(), 0);
+            file.truncate(kept.limit());
+            files.force(path, file);
+        }
+    }
+}

@@ -1,0 +1,244 @@
+package io.venation.journal;
+
+import io.venation.frame.OffHeap;
+import io.venation.frame.SealedFrameLayout;
+import io.venation.journal.internal.FrameEntry;
+import io.venation.receipt.ReceiptIds;
+import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.Suite;
+import io.venation.store.StoreException;
+import io.venation.store.StoreFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+
+/**
+ * Implements format 2: a table with a {@link FrameEntry} for each frame, and then the payloads. Each entry locates its own payload,
+ * so damage to one frame hides no other. The unused part of the table is a hole in the file.
+ */
+final class PackedSegment extends Segment {
+    private static final long UNKNOWN = -1;
+
+    private final Suite suite;
+    private final long payloadsOffset;
+    /** Offset of the next payload. */
+    private long appendOffset;
+
+    PackedSegment(final Path path, final FileChannel channel, final long first, final SegmentHeader stream) {
+        super(path, channel, first, stream);
+        suite = stream.suite();
+        payloadsOffset = entryOffset(limit);
+        appendOffset = payloadsOffset;
+    }
+
+    private long entryOffset(final long sequence) {
+        return FrameEntry.offset(sequence - first);
+    }
+
+    /** Reads adjacent entries. Returns how many of them the file contains. */
+    private int readEntries(final Scratch scratch, final long sequence, final int count) throws IOException {
+        return StoreFiles.read(channel, scratch.entries.clear().limit(count * FrameEntry.LENGTH), entryOffset(sequence))
+                / FrameEntry.LENGTH;
+    }
+
+    /** A blank entry before a used one is damage. After the last used one, it stands for no frame. */
+    private boolean isMissing(final FrameEntry entry, final long sequence) throws IOException {
+        return entry.isBlank() && sequence >= end();
+    }
+
+    @Override
+    int read(final long sequence, final int count, final LazyMemory target) throws IOException {
+        try (Scratch scratch = Scratch.borrow()) {
+            final int entryCount = readEntries(scratch, sequence, count);
+            final FrameEntry entry = scratch.entry(sequence, 0);
+            if (entryCount == 0 || isMissing(entry, sequence)) {
+                return 0;
+            }
+            if (!entry.isIntact()) {
+                entry.restoreDamaged(target.address(), suite);
+                return 1;
+            }
+            return readAdjacent(scratch, sequence, entryCount, target.address());
+        }
+    }
+
+    /** Reads the payload of the first entry and those that follow it in the file, with one system call. */
+    private int readAdjacent(final Scratch scratch, final long sequence, final int entryCount, final long target)
+            throws IOException {
+        final long start = scratch.entry(sequence, 0).payloadOffset();
+        long end = start;
+        int count = 0;
+        for (; count < entryCount; count++) {
+            final FrameEntry entry = scratch.entry(sequence, count);
+            if (entry.payloadOffset() != end || !entry.isIntact()) {
+                break;
+            }
+            end = entry.payloadEnd();
+        }
+        final int length = StoreFiles.read(channel, scratch.data.clear().limit((int) (end - start)), start);
+        for (int i = 0; i < count; i++) {
+            final FrameEntry entry = scratch.entry(sequence, i);
+            if (entry.payloadEnd() > start + length) {
+                return i;
+            }
+            final long frame = target + (long) i * SealedFrameLayout.LENGTH;
+            OffHeap.copy(
+                    scratch.dataAddress + entry.payloadOffset() - start,
+                    frame + SealedFrameLayout.FRAME_OFFSET,
+                    entry.payloadLength());
+            entry.restoreFrame(frame, suite);
+        }
+        return count;
+    }
+
+    @Override
+    boolean readReceipts(final long sequence, final int count, final LazyMemory target) throws IOException {
+        try (Scratch scratch = Scratch.borrow()) {
+            if (readEntries(scratch, sequence, count) < count
+                    || isMissing(scratch.entry(sequence, count - 1), sequence + count - 1)) {
+                return false;
+            }
+            for (int i = 0; i < count; i++) {
+                scratch.entry(sequence, i).restoreReceipt(target.address() + (long) i * ReceiptLayout.LENGTH, suite);
+            }
+            return true;
+        }
+    }
+
+    @Override
+    long end() throws IOException {
+        final long fileEnd = Math.max(channel.size(), payloadsOffset); // empty payloads do not extend the file
+        try (Scratch scratch = Scratch.borrow()) {
+            for (long end = limit; end > first; end -= ReceiptIds.MAX_COUNT) {
+                final long from = Math.max(first, end - ReceiptIds.MAX_COUNT);
+                for (int i = readEntries(scratch, from, (int) (end - from)) - 1; i >= 0; i--) {
+                    final FrameEntry entry = scratch.entry(from, i);
+                    if (entry.isIntact() ? entry.payloadEnd() <= fileEnd : !entry.isBlank()) {
+                        return from + i + 1;
+                    }
+                }
+            }
+        }
+        return first;
+    }
+
+    /** Returns the offset that the entry of a frame records, or {@link #UNKNOWN}. */
+    private long recordedOffset(final long sequence) throws IOException {
+        try (Scratch scratch = Scratch.borrow()) {
+            final FrameEntry entry = intactEntry(scratch, sequence);
+            return entry == null ? UNKNOWN : entry.payloadOffset();
+        }
+    }
+
+    /** Returns the offset at which the payload of a frame belongs, or {@link #UNKNOWN} if two entries are damaged. */
+    private long place(final long sequence) throws IOException {
+        if (sequence == first) {
+            return payloadsOffset;
+        }
+        try (Scratch scratch = Scratch.borrow()) {
+            final FrameEntry previous = intactEntry(scratch, sequence - 1);
+            if (previous != null) {
+                return previous.payloadEnd();
+            }
+        }
+        return recordedOffset(sequence);
+    }
+
+    private FrameEntry intactEntry(final Scratch scratch, final long sequence) throws IOException {
+        final FrameEntry entry = scratch.entry(sequence, 0);
+        return sequence < limit && readEntries(scratch, sequence, 1) == 1 && entry.isIntact() ? entry : null;
+    }
+
+    @Override
+    void truncate(final long sequence) throws IOException {
+        final long place = place(sequence);
+        // If the last entry is damaged, its payload keeps the rest of the file, so that a repair has room.
+        appendOffset = Math.max(payloadsOffset, place == UNKNOWN ? channel.size() : place);
+        channel.truncate(appendOffset == payloadsOffset ? entryOffset(sequence) : appendOffset);
+        eraseEntries(sequence, limit);
+    }
+
+    /** Writes only to pages that contain data, because a full disk has no space for a hole. */
+    private void eraseEntries(final long from, final long end) throws IOException {
+        try (Scratch scratch = Scratch.borrow()) {
+            for (long offset = entryOffset(from); offset < entryOffset(end); ) {
+                final long next = Math.min(
+                        entryOffset(end), (offset / SegmentHeader.PAGE_LENGTH + 1) * SegmentHeader.PAGE_LENGTH);
+                final int length = StoreFiles.read(channel, scratch.data.clear().limit((int) (next - offset)), offset);
+                if (!OffHeap.isZero(scratch.dataAddress, length)) {
+                    StoreFiles.writeZeroes(channel, offset, length);
+                }
+                offset = next;
+            }
+        }
+    }
+
+    @Override
+    void append(final long sequence, final long address, final long stride, final int count) throws IOException {
+        try {
+            appendOffset += write(sequence, address, stride, count, appendOffset);
+        } catch (final IOException e) {
+            try {
+                eraseEntries(sequence, sequence + count); // a recovery must not find frames that were refused
+            } catch (final IOException again) {
+                e.addSuppressed(again);
+            }
+            throw e;
+        }
+    }
+
+    /** Writes the payloads at an offset, and then their entries. Returns the bytes of the payloads. */
+    private int write(final long sequence, final long address, final long stride, final int count, final long offset)
+            throws IOException {
+        try (Scratch scratch = Scratch.borrow()) {
+            int length = 0;
+            for (int i = 0; i < count; i++) {
+                final long frame = address + i * stride;
+                final FrameEntry entry = scratch.entry(sequence, i);
+                entry.write(frame, offset + length);
+                OffHeap.copy(
+                        frame + SealedFrameLayout.FRAME_OFFSET, scratch.dataAddress + length, entry.payloadLength());
+                length += entry.payloadLength();
+            }
+            StoreFiles.write(channel, scratch.data.clear().limit(length), offset);
+            StoreFiles.write(channel, scratch.entries.clear().limit(count * FrameEntry.LENGTH), entryOffset(sequence));
+            return length;
+        }
+    }
+
+    @Override
+    void rewrite(final long from, final long end) throws IOException {
+        if (from < end) {
+            final long start = requirePlace(from);
+            StoreFiles.rewrite(channel, start, requirePlace(end) - start);
+            StoreFiles.rewrite(channel, entryOffset(from), entryOffset(end) - entryOffset(from));
+        }
+    }
+
+    private long requirePlace(final long sequence) throws IOException {
+        final long place = place(sequence);
+        if (place == UNKNOWN) {
+            throw new StoreException(
+                    path,
+                    "the disk has lost frame " + (sequence - 1) + ". Check the disk, and start the command again");
+        }
+        return place;
+    }
+
+    @Override
+    boolean isLocated(final long sequence) throws IOException {
+        return recordedOffset(sequence) != UNKNOWN;
+    }
+
+    @Override
+    boolean hasRoom(final long from, final long end, final long payloadBytes) throws IOException {
+        final long start = place(from);
+        final long next = recordedOffset(end);
+        return start != UNKNOWN && (next == UNKNOWN || start + payloadBytes <= next);
+    }
+
+    @Override
+    void replace(final long sequence, final long address) throws IOException {
+        write(sequence, address, SealedFrameLayout.LENGTH, 1, requirePlace(sequence));
+    }
+}

@@ -1,0 +1,88 @@
+package io.venation.journal;
+
+import io.venation.frame.OffHeap;
+import io.venation.frame.SealedFrameLayout;
+import io.venation.receipt.ReceiptLayout;
+import io.venation.store.StoreFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+
+/** Implements format 1: whole sealed frames follow the header page. */
+final class PaddedSegment extends Segment {
+    PaddedSegment(final Path path, final FileChannel channel, final long first, final SegmentHeader stream) {
+        super(path, channel, first, stream);
+    }
+
+    /** Returns the bytes of a segment with so many frames. */
+    static long length(final long frameCount) {
+        return SegmentHeader.PAGE_LENGTH + frameCount * SealedFrameLayout.LENGTH;
+    }
+
+    private long offset(final long sequence) {
+        return length(sequence - first);
+    }
+
+    @Override
+    int read(final long sequence, final int count, final LazyMemory target) throws IOException {
+        return StoreFiles.read(channel, target.bytes(count * SealedFrameLayout.LENGTH), offset(sequence))
+                / SealedFrameLayout.LENGTH;
+    }
+
+    @Override
+    boolean readReceipts(final long sequence, final int count, final LazyMemory target) throws IOException {
+        for (int i = 0; i < count; i++) {
+            final ByteBuffer receipt =
+                    target.bytes((i + 1) * ReceiptLayout.LENGTH).position(i * ReceiptLayout.LENGTH);
+            if (StoreFiles.read(channel, receipt, offset(sequence + i) + SealedFrameLayout.RECEIPT_OFFSET)
+                    < ReceiptLayout.LENGTH) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    long end() throws IOException {
+        return Math.min(limit, first + (channel.size() - SegmentHeader.PAGE_LENGTH) / SealedFrameLayout.LENGTH);
+    }
+
+    @Override
+    void truncate(final long sequence) throws IOException {
+        channel.truncate(offset(sequence));
+    }
+
+    @Override
+    void append(final long sequence, final long address, final long stride, final int count) throws IOException {
+        try (Scratch scratch = Scratch.borrow()) {
+            for (int i = 0; i < count; i++) {
+                OffHeap.copy(
+                        address + i * stride,
+                        scratch.dataAddress + (long) i * SealedFrameLayout.LENGTH,
+                        SealedFrameLayout.LENGTH);
+            }
+            StoreFiles.write(channel, scratch.data.clear().limit(count * SealedFrameLayout.LENGTH), offset(sequence));
+        }
+    }
+
+    @Override
+    void rewrite(final long from, final long end) throws IOException {
+        StoreFiles.rewrite(channel, offset(from), offset(end) - offset(from));
+    }
+
+    @Override
+    boolean isLocated(final long sequence) {
+        return true;
+    }
+
+    @Override
+    boolean hasRoom(final long from, final long end, final long payloadBytes) {
+        return true;
+    }
+
+    @Override
+    void replace(final long sequence, final long address) throws IOException {
+        StoreFiles.write(channel, OffHeap.buffer(address, SealedFrameLayout.LENGTH), offset(sequence));
+    }
+}

@@ -1,0 +1,61 @@
+package io.venation.journal;
+
+import io.venation.codec.journal.SegmentHeaderDecoder;
+import io.venation.journal.internal.FrameEntry;
+import io.venation.store.StoreException;
+import io.venation.store.StoreFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Lists the valid pairs of version and content in a header page. All segments of a journal have the same one. */
+enum SegmentFormat {
+    PADDED_BYTES(1, StreamContent.BYTES),
+    PACKED_BYTES(FrameEntry.VERSION, StreamContent.BYTES),
+    PACKED_MESSAGES(FrameEntry.VERSION, StreamContent.MESSAGES);
+
+    final int version;
+    final StreamContent content;
+
+    SegmentFormat(final int version, final StreamContent content) {
+        this.version = version;
+        this.content = content;
+    }
+
+    /** Returns the byte of the header that format 1 has reserved. */
+    short contentCode() {
+        return (short) (content == StreamContent.MESSAGES ? 1 : 0);
+    }
+
+    /** Returns the format of a page whose checksum is valid. */
+    static SegmentFormat of(final Path path, final ByteBuffer page) throws StoreException {
+        final SegmentHeaderDecoder decoder = new SegmentHeaderDecoder()
+                .wrap(
+                        new UnsafeBuffer(page),
+                        0,
+                        SegmentHeaderDecoder.BLOCK_LENGTH,
+                        SegmentHeaderDecoder.SCHEMA_VERSION);
+        for (final SegmentFormat format : values()) {
+            if (format.version == decoder.version() && format.contentCode() == decoder.reserved()) {
+                return format;
+            }
+        }
+        throw new StoreException(
+                path,
+                decoder.version() == FrameEntry.VERSION
+                        ? "has the unknown content " + decoder.reserved() + ". Use a later release"
+                        : "has version " + decoder.version() + ". This program reads only versions 1 and 2");
+    }
+
+    /** Returns the format of a file, or null if its header is damaged. */
+    static SegmentFormat read(final Path path) throws IOException {
+        final ByteBuffer page = ByteBuffer.allocate(SegmentHeader.PAGE_LENGTH);
+        try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.READ)) {
+            StoreFiles.read(channel, page, 0);
+        }
+        return SegmentHeader.decode(path, page.flip()) == null ? null : of(path, page);
+    }
+}
