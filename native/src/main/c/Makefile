@@ -28,10 +28,10 @@ FLAGS_keccak_bmi := -mbmi -mbmi2 -fno-tree-vectorize
 FLAGS_keccak_neon_sha3 := -march=armv8.2-a+sha3
 
 BASELINE_CPU_aarch64 := cortex-a57
-KERNELS_x86_64 := keccak_bmi keccak_lone_avx512 r96_gfni_avx512
+KERNELS_x86_64 := keccak_bmi keccak_lone_avx512 r96_gfni_avx512 zeroes_avx2 zeroes_avx512
 KERNELS_aarch64 := keccak_neon_sha3
 KERNELS := $(foreach algorithm,blake3 keccak r96,$(ISAS:%=$(algorithm)_%)) $(KERNELS_$(ARCH)) identify receipts sealed_frames \
-    dispatch
+    zeroes_portable dispatch
 KERNEL_OBJECTS := $(KERNELS:%=$(OBJECTS)/%.o)
 LIBRARY := $(RESOURCES)/linux-$(ARCH)/libvenation.so
 

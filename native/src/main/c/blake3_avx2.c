@@ -50,6 +50,19 @@ static inline __m128i row_rotate7(__m128i x)
     return _mm_or_si128(_mm_srli_epi32(x, 7), _mm_slli_epi32(x, 25));
 }
 
+static inline __m128i row_word(const uint8_t *block, int index)
+{
+    int word;
+    memcpy(&word, block + sizeof word * index, sizeof word);
+    return _mm_set1_epi32(word);
+}
+
+static inline __m128i row_words(const uint8_t *block, int a, int b, int c, int d)
+{
+    return _mm_blend_epi32(_mm_blend_epi32(row_word(block, a), row_word(block, b), 2),
+                           _mm_blend_epi32(row_word(block, c), row_word(block, d), 8), 12);
+}
+
 #include "blake3_lanes256.h"
 #include "blake3_row.h"
 

@@ -51,6 +51,12 @@ static inline __m128i row_rotate7(__m128i x)
     return _mm_ror_epi32(x, 7);
 }
 
+static inline __m128i row_words(const uint8_t *block, int a, int b, int c, int d)
+{
+    const __m256i low = _mm256_loadu_si256((const __m256i *)block), high = _mm256_loadu_si256((const __m256i *)block + 1);
+    return _mm256_castsi256_si128(_mm256_permutex2var_epi32(low, _mm256_setr_epi32(a, b, c, d, 0, 0, 0, 0), high));
+}
+
 #include "blake3_lanes256.h"
 #include "blake3_row.h"
 

@@ -71,6 +71,17 @@ static void hash_lanes(struct lanes *lanes, size_t lane_count, size_t block_coun
 
 #include "blake3_tree.h"
 
+uint8_t blake3_zero_tree[TREE_LENGTH];
+
+__attribute__((constructor)) static void hash_zero_frame(void)
+{
+    const uint8_t frame[FRAME_LENGTH] = {0}, *key = (const uint8_t *)BLAKE3_IV;
+    uint8_t *pairs = blake3_zero_tree + DIGEST_LENGTH * PAIRS_NODE;
+    blake3_chunks_portable(frame, BLAKE3_FRAME_CHUNKS, 0, key, 0, blake3_zero_tree);
+    blake3_parents_portable(blake3_zero_tree, 6, key, BLAKE3_PARENT, pairs);
+    blake3_parents_portable(pairs, 3, key, BLAKE3_PARENT, blake3_zero_tree + DIGEST_LENGTH * FOURS_NODE);
+}
+
 void blake3_compress_portable(const uint8_t *chaining_value, const uint8_t *block, uint32_t block_length,
                               uint64_t counter, uint32_t flags, uint8_t *output)
 {

@@ -1,40 +1,48 @@
 /*
  * BLAKE3 of a single node or chunk. The state is in four 128-bit rows.
  *
- * The including file defines row_rotate{16,12,8,7}.
+ * The including file defines row_rotate{16,12,8,7}, and row_words(), which gathers four words of a block.
  */
 #include <immintrin.h>
 
 #include "blake3_schedule.h"
 
-static inline __m128i row_words(const uint32_t *m, const uint8_t *s, int first)
+/*
+ * Adds message words to row a: the first (0) or second (1) word of each column (half 0) or diagonal (half 1). The
+ * diagonals start with the last one, because row b does not move.
+ */
+static inline __m128i add_words(__m128i a, const uint8_t *m, const uint8_t *schedule, int half, int word)
 {
-    return _mm_setr_epi32((int)m[s[first]], (int)m[s[first + 2]], (int)m[s[first + 4]], (int)m[s[first + 6]]);
+    const uint8_t *s = schedule + 8 * half + word;
+    a = _mm_add_epi32(a, half == 0 ? row_words(m, s[0], s[2], s[4], s[6]) : row_words(m, s[6], s[0], s[2], s[4]));
+#if !defined(__clang__)
+    /* GCC would add row b first, which is ready last */
+    __asm__("" : "+x"(a));
+#endif
+    return a;
 }
 
 /* Runs the seven rounds, without the final XOR of the state halves (feed-forward). */
 static inline void compress_rows(__m128i row[4], const uint8_t *block)
 {
-    uint32_t m[16];
     __m128i a = row[0], b = row[1], c = row[2], d = row[3];
-    for (int i = 0; i < 4; i++) {
-        _mm_storeu_si128((__m128i *)m + i, _mm_loadu_si128((const __m128i *)block + i));
-    }
+#pragma GCC unroll 7
     for (int round = 0; round < 7; round++) {
         const uint8_t *s = BLAKE3_SCHEDULE[round];
+#pragma GCC unroll 2
         for (int half = 0; half < 2; half++) {
-            a = _mm_add_epi32(_mm_add_epi32(a, row_words(m, s, 8 * half)), b);
+            a = _mm_add_epi32(add_words(a, block, s, half, 0), b);
             d = row_rotate16(_mm_xor_si128(d, a));
             c = _mm_add_epi32(c, d);
             b = row_rotate12(_mm_xor_si128(b, c));
-            a = _mm_add_epi32(_mm_add_epi32(a, row_words(m, s, 8 * half + 1)), b);
+            a = _mm_add_epi32(add_words(a, block, s, half, 1), b);
             d = row_rotate8(_mm_xor_si128(d, a));
             c = _mm_add_epi32(c, d);
             b = row_rotate7(_mm_xor_si128(b, c));
-            /* rotate the rows, so that the diagonals become columns, and back */
-            b = half == 0 ? _mm_shuffle_epi32(b, 0x39) : _mm_shuffle_epi32(b, 0x93);
-            c = _mm_shuffle_epi32(c, 0x4E);
-            d = half == 0 ? _mm_shuffle_epi32(d, 0x93) : _mm_shuffle_epi32(d, 0x39);
+            /* rotate the rows, so that the diagonals become columns, and back. The next step waits for b, so b stays */
+            a = half == 0 ? _mm_shuffle_epi32(a, 0x93) : _mm_shuffle_epi32(a, 0x39);
+            d = _mm_shuffle_epi32(d, 0x4E);
+            c = half == 0 ? _mm_shuffle_epi32(c, 0x39) : _mm_shuffle_epi32(c, 0x93);
         }
     }
     row[0] = a;

@@ -94,3 +94,5 @@ void ISA(blake3_frames)(const uint8_t *source, ptrdiff_t stride, size_t count, c
                      digests + digest_stride * (ptrdiff_t)done, digest_stride);
     }
 }
+
+#include "blake3_padded.h"

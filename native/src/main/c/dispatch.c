@@ -9,23 +9,23 @@
 #include <sys/auxv.h>
 #endif
 
-#define KERNELS_OF(isa, sha3, r96)                                                                                     \
+#define KERNELS_OF(isa, sha3, r96, r96_limit)                                                                          \
     {                                                                                                                  \
         blake3_chunks_##isa, blake3_parents_##isa, blake3_compress_##isa, blake3_short_##isa, blake3_frames_##isa,     \
-            sha3, r96                                                                                                  \
+            blake3_padded_##isa, sha3, r96, r96_limit, is_zero_##isa                                                   \
     }
 
-static const struct kernels PORTABLE = KERNELS_OF(portable, sha3_messages_portable, r96_histograms_portable);
+static const struct kernels PORTABLE = KERNELS_OF(portable, sha3_messages_portable, r96_histograms_portable, 8192);
 
 static const struct kernels *kernels_by_isa[ISA_COUNT];
 static _Atomic int selected;
 
 #if defined(__x86_64__)
 
-static const struct kernels PORTABLE_BMI = KERNELS_OF(portable, sha3_messages_bmi, r96_histograms_portable);
-static const struct kernels AVX2 = KERNELS_OF(avx2, sha3_messages_avx2, r96_histograms_avx2);
-static const struct kernels AVX512 = KERNELS_OF(avx512, sha3_messages_avx512, r96_histograms_avx512);
-static const struct kernels AVX512_GFNI = KERNELS_OF(avx512, sha3_messages_avx512, r96_histograms_avx512_gfni);
+static const struct kernels PORTABLE_BMI = KERNELS_OF(portable, sha3_messages_bmi, r96_histograms_portable, 8192);
+static const struct kernels AVX2 = KERNELS_OF(avx2, sha3_messages_avx2, r96_histograms_avx2, 3072);
+static const struct kernels AVX512 = KERNELS_OF(avx512, sha3_messages_avx512, r96_histograms_avx512, 3072);
+static const struct kernels AVX512_GFNI = KERNELS_OF(avx512, sha3_messages_avx512, r96_histograms_avx512_gfni, 2048);
 
 /* Bits of XCR0: the operating system saves the YMM or ZMM registers at a context switch. */
 enum { SAVES_YMM = 0x06, SAVES_ZMM = 0xE6 };
@@ -67,8 +67,8 @@ static void detect(void)
 
 #define NEON_WITH(sha3)                                                                                                \
     {                                                                                                                  \
-        blake3_chunks_neon, blake3_parents_neon, blake3_compress_portable, blake3_short_neon, blake3_frames_neon, sha3,\
-            r96_histograms_neon                                                                                        \
+        blake3_chunks_neon, blake3_parents_neon, blake3_compress_portable, blake3_short_neon, blake3_frames_neon,      \
+            blake3_padded_neon, sha3, r96_histograms_neon, 3072, is_zero_portable                                      \
     }
 
 static const struct kernels NEON = NEON_WITH(sha3_messages_neon);

@@ -17,11 +17,17 @@
 enum {
     DIGEST_LENGTH = 32,
     FRAME_LENGTH = 12288,
+    /*
+     * Frames that identify() hashes together. Their 192 KiB stay in the second-level cache, so the second algorithm does
+     * not read them from memory. 16 frames also fill every lane.
+     */
+    GROUP_FRAMES = 16,
 
     BLAKE3_BLOCK_LENGTH = 64,
     BLAKE3_CHUNK_LENGTH = 1024,
     BLAKE3_CHUNK_BLOCKS = BLAKE3_CHUNK_LENGTH / BLAKE3_BLOCK_LENGTH,
     BLAKE3_FRAME_CHUNKS = FRAME_LENGTH / BLAKE3_CHUNK_LENGTH,
+    BLAKE3_FRAME_NODES = 12 + 6 + 3,
 
     R96_RULES = 3,
     R96_CLASSES = 96,
@@ -52,6 +58,9 @@ enum { OK = 0, BAD_ARGUMENT = -1 };
 /* Initialisation vector: the key words of the plain hash, 8 little-endian words. */
 extern const uint32_t BLAKE3_IV[8];
 
+/* The nodes of the zero frame (blake3_padded.h). They are computed when the library is loaded. */
+extern uint8_t blake3_zero_tree[BLAKE3_FRAME_NODES * DIGEST_LENGTH];
+
 /* Computes the chaining values of consecutive full chunks of one message. counter is the index of the first chunk. */
 typedef void blake3_chunks_kernel(const uint8_t *source, size_t chunk_count, uint64_t counter, const uint8_t *key,
                                   uint32_t flags, uint8_t *values);
@@ -71,6 +80,10 @@ typedef void blake3_short_kernel(const uint8_t *source, const uint8_t *lengths, 
 typedef void blake3_frames_kernel(const uint8_t *source, ptrdiff_t stride, size_t count, const uint8_t *key,
                                   uint32_t flags, uint8_t *digests, ptrdiff_t digest_stride);
 
+/* Computes the BLAKE3-256 digests of up to GROUP_FRAMES frames. Frame i must be zero after lengths[i] bytes. */
+typedef void blake3_padded_kernel(const uint8_t *source, ptrdiff_t stride, size_t count, const uint32_t *lengths,
+                                  uint8_t *digests, ptrdiff_t digest_stride);
+
 /* Computes the SHA3-256 digests of messages that have the same length. */
 typedef void sha3_messages_kernel(const uint8_t *source, ptrdiff_t stride, size_t length, size_t count,
                                   uint8_t *digests, ptrdiff_t digest_stride);
@@ -82,14 +95,23 @@ typedef void sha3_messages_kernel(const uint8_t *source, ptrdiff_t stride, size_
 typedef void r96_histograms_kernel(int rule, const uint8_t *source, ptrdiff_t stride, size_t count,
                                    uint8_t *histograms, ptrdiff_t ahead);
 
+/* Computes the R96 histogram of a frame that is zero after length bytes. All instruction sets share this function. */
+void r96_histogram_padded(int rule, const uint8_t *frame, size_t length, uint8_t *histogram);
+
+/* Returns whether all bytes are zero. */
+typedef int is_zero_kernel(const uint8_t *bytes, size_t length);
+
 struct kernels {
     blake3_chunks_kernel *blake3_chunks;
     blake3_parents_kernel *blake3_parents;
     blake3_compress_kernel *blake3_compress;
     blake3_short_kernel *blake3_short;
     blake3_frames_kernel *blake3_frames;
+    blake3_padded_kernel *blake3_padded;
     sha3_messages_kernel *sha3_messages;
     r96_histograms_kernel *r96_histograms;
+    size_t r96_padded_limit; /* up to this length, r96_histogram_padded() is faster than r96_histograms() */
+    is_zero_kernel *is_zero;
 };
 
 blake3_chunks_kernel blake3_chunks_portable, blake3_chunks_avx2, blake3_chunks_avx512, blake3_chunks_neon;
@@ -97,10 +119,12 @@ blake3_parents_kernel blake3_parents_portable, blake3_parents_avx2, blake3_paren
 blake3_compress_kernel blake3_compress_portable, blake3_compress_avx2, blake3_compress_avx512;
 blake3_short_kernel blake3_short_portable, blake3_short_avx2, blake3_short_avx512, blake3_short_neon;
 blake3_frames_kernel blake3_frames_portable, blake3_frames_avx2, blake3_frames_avx512, blake3_frames_neon;
+blake3_padded_kernel blake3_padded_portable, blake3_padded_avx2, blake3_padded_avx512, blake3_padded_neon;
 sha3_messages_kernel sha3_messages_portable, sha3_messages_bmi, sha3_messages_avx2, sha3_messages_avx512,
     sha3_messages_lone_avx512, sha3_messages_neon, sha3_messages_neon_sha3;
 r96_histograms_kernel r96_histograms_portable, r96_histograms_avx2, r96_histograms_avx512,
     r96_histograms_avx512_gfni, r96_histograms_neon;
+is_zero_kernel is_zero_portable, is_zero_avx2, is_zero_avx512;
 
 /* Maps each byte value to its class, for each rule. */
 extern const uint8_t R96_CLASS[R96_RULES][256];

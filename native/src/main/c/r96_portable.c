@@ -46,3 +46,22 @@ void r96_histograms_portable(int rule, const uint8_t *source, ptrdiff_t stride, 
         memcpy(histograms + R96_HISTOGRAM_LENGTH * frame, classes, sizeof classes);
     }
 }
+
+/* Counts classes instead of byte values. That takes one more load for each byte, but the tables are small. */
+void r96_histogram_padded(int rule, const uint8_t *frame, size_t length, uint8_t *histogram)
+{
+    enum { STEP = 4 };
+    const uint8_t *class_of = R96_CLASS[rule];
+    uint32_t tables[STEP][R96_CLASSES] = {{0}};
+    size_t counted = 0;
+    for (; counted < length; counted += STEP) {
+        for (int t = 0; t < STEP; t++) {
+            tables[t][class_of[frame[counted + t]]]++;
+        }
+    }
+    tables[0][class_of[0]] += (uint32_t)(FRAME_LENGTH - counted);
+    for (int i = 0; i < R96_CLASSES; i++) {
+        const uint32_t sum = tables[0][i] + tables[1][i] + tables[2][i] + tables[3][i];
+        memcpy(histogram + sizeof sum * i, &sum, sizeof sum);
+    }
+}

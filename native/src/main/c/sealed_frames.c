@@ -69,18 +69,6 @@ enum reason {
     TAIL
 };
 
-static const uint8_t ZEROES[256];
-
-static int is_zero(const uint8_t *bytes, size_t length)
-{
-    for (; length > sizeof ZEROES; bytes += sizeof ZEROES, length -= sizeof ZEROES) {
-        if (memcmp(bytes, ZEROES, sizeof ZEROES) != 0) {
-            return 0;
-        }
-    }
-    return memcmp(bytes, ZEROES, length) == 0;
-}
-
 /* The rule in the low four bits, the address hash in the next ones. */
 static int is_suite(int suite)
 {
@@ -114,14 +102,14 @@ int seal_frames(const struct kernels *kernels, int suite, int on_link, uint8_t *
         memcpy(frame, &header, sizeof header);
         memset(frame + sizeof header + payload_lengths[i], 0, FRAME_LENGTH - payload_lengths[i]);
     }
-    identify(kernels, suite & 0xF, suite >> 4, sealed + sizeof header, stride, count,
-             sealed + offsetof(struct header, content_address), stride, sealed + offsetof(struct header, r96_digest),
-             stride, stride * (ptrdiff_t)count);
+    identify_padded(kernels, suite & 0xF, suite >> 4, sealed + sizeof header, stride, count, payload_lengths,
+                    sealed + offsetof(struct header, content_address), stride,
+                    sealed + offsetof(struct header, r96_digest), stride, stride * (ptrdiff_t)count);
     return OK;
 }
 
 static enum reason reason_of(const struct header *h, int suite, int on_link, uint64_t expected_sequence,
-                             const uint8_t *frame, const uint8_t *address, const uint8_t *digest)
+                             uint32_t hashed_length, const uint8_t *address, const uint8_t *digest)
 {
     if (h->envelope_version != 1) {
         return ENVELOPE_VERSION;
@@ -135,7 +123,7 @@ static enum reason reason_of(const struct header *h, int suite, int on_link, uin
     if (h->key_epoch != 0) {
         return KEY_EPOCH;
     }
-    if (!is_zero(h->tag, sizeof h->tag)) {
+    if (!is_zero_portable(h->tag, sizeof h->tag)) {
         return TAG;
     }
     if (memcmp(h->magic, "HR", sizeof h->magic) != 0) {
@@ -175,7 +163,7 @@ static enum reason reason_of(const struct header *h, int suite, int on_link, uin
     if (h->payload_length > FRAME_LENGTH) {
         return PAYLOAD_LENGTH;
     }
-    if (!is_zero(h->witness_head, sizeof h->witness_head)) {
+    if (!is_zero_portable(h->witness_head, sizeof h->witness_head)) {
         return WITNESS_HEAD;
     }
     if (h->link_sequence != (on_link ? h->sequence : 0)) {
@@ -187,28 +175,40 @@ static enum reason reason_of(const struct header *h, int suite, int on_link, uin
     if (memcmp(h->r96_digest, digest, DIGEST_LENGTH) != 0) {
         return R96_DIGEST;
     }
-    return is_zero(frame + h->payload_length, FRAME_LENGTH - h->payload_length) ? GOOD : TAIL;
+    return hashed_length == h->payload_length ? GOOD : TAIL;
+}
+
+/*
+ * Returns the payload length if only zeroes follow the payload, else FRAME_LENGTH. This one test decides both on the
+ * bytes to hash and on the reason TAIL, so a concurrent writer cannot make the two disagree.
+ */
+static uint32_t length_to_hash(const struct kernels *kernels, const uint8_t *frame, uint64_t payload_length)
+{
+    return payload_length < FRAME_LENGTH && kernels->is_zero(frame + payload_length, FRAME_LENGTH - payload_length)
+               ? (uint32_t)payload_length
+               : FRAME_LENGTH;
 }
 
 int verify_frames(const struct kernels *kernels, int suite, int on_link, const uint8_t *sealed, ptrdiff_t stride,
                   size_t count, uint64_t expected_sequence, struct outcome *outcome)
 {
     struct header headers[SEALED_FRAMES_MAX];
+    uint32_t lengths[SEALED_FRAMES_MAX] = {0};
     if (!is_suite(suite) || count > SEALED_FRAMES_MAX) {
         return BAD_ARGUMENT;
     }
     for (size_t i = 0; i < count; i++) {
         memcpy(&headers[i], sealed + stride * (ptrdiff_t)i, sizeof headers[i]);
         memcpy(outcome->receipts[i], (uint8_t *)&headers[i] + RECEIPT, RECEIPT_LENGTH);
+        lengths[i] = length_to_hash(kernels, sealed + stride * (ptrdiff_t)i + sizeof *headers, headers[i].payload_length);
     }
-    identify(kernels, suite & 0xF, suite >> 4, sealed + sizeof *headers, stride, count, *outcome->addresses,
-             DIGEST_LENGTH, *outcome->digests, DIGEST_LENGTH, 0);
+    identify_padded(kernels, suite & 0xF, suite >> 4, sealed + sizeof *headers, stride, count, lengths,
+                    *outcome->addresses, DIGEST_LENGTH, *outcome->digests, DIGEST_LENGTH, 0);
     outcome->good = 0;
     for (size_t i = 0; i < count; i++) {
         const uint64_t expected = expected_sequence == ANY_SEQUENCE ? ANY_SEQUENCE : expected_sequence + i;
         const enum reason reason =
-            reason_of(&headers[i], suite, on_link, expected, sealed + stride * (ptrdiff_t)i + sizeof *headers,
-                      outcome->addresses[i], outcome->digests[i]);
+            reason_of(&headers[i], suite, on_link, expected, lengths[i], outcome->addresses[i], outcome->digests[i]);
         outcome->reasons[i] = (uint8_t)reason;
         outcome->good |= (uint64_t)(reason == GOOD) << i;
     }

@@ -451,6 +451,76 @@ static void check_sealed(size_t count)
     }
 }
 
+/* Checks one set bit at each place in and around ranges with each alignment. */
+static void check_is_zero(void)
+{
+    enum { LENGTH_MAX = 400 };
+    memset(mapped_end - 2 * LENGTH_MAX, 0, 2 * LENGTH_MAX);
+    for (size_t length = 0; length <= LENGTH_MAX; length++) {
+        uint8_t *bytes = mapped_end - length - (random_below(2) ? random_below(64) : 0);
+        for (uint8_t *set = bytes - 1; set <= bytes + length && set < mapped_end; set++) {
+            *set = (uint8_t)(1 << random_below(8));
+            EACH_VARIANT {
+                if (variant->kernels.is_zero(bytes, length) != (set < bytes || set == bytes + length)) {
+                    fail(variant->name, "test for zeroes", length, (size_t)(set - bytes));
+                }
+            }
+            *set = 0;
+        }
+    }
+}
+
+/*
+ * Compares the digests of a frame with each payload length with those of the whole frame. The variants take turns, and
+ * all of them check the lengths around the end of a chunk.
+ */
+static void check_each_length(void)
+{
+    uint8_t *frame = memset(mapped_end - FRAME_LENGTH, 0, FRAME_LENGTH);
+    for (uint32_t length = 0; length <= FRAME_LENGTH; length++) {
+        const int rule = (int)random_below(R96_RULES);
+        const int hash = length % 64 == 33 ? ADDRESS_SHA3 : ADDRESS_BLAKE3;
+        const struct variant *turn = variants + random_below(variant_count);
+        uint8_t expected[2 * DIGEST_LENGTH];
+        if (length > 0) {
+            frame[length - 1] = (uint8_t)(1 + random_below(255));
+        }
+        identify(kernels(), rule, hash, frame, 0, 1, expected, 0, expected + DIGEST_LENGTH, 0, 0);
+        EACH_VARIANT {
+            if (variant == turn || (length + 1) % BLAKE3_CHUNK_LENGTH <= 2) {
+                uint8_t found[sizeof expected] = {0};
+                identify_padded(&variant->kernels, rule, hash, frame, 0, 1, &length, found, 0, found + DIGEST_LENGTH, 0, 0);
+                if (memcmp(found, expected, sizeof found) != 0) {
+                    fail(variant->name, "digests of a padded frame", 1, length);
+                }
+            }
+        }
+    }
+}
+
+/* Checks that a byte after the payload is hashed, and that it is rejected even if the digests cover it. */
+static void check_dirty_tails(void)
+{
+    enum { CONTENT_ADDRESS = 22, TAIL = 24 };
+    static struct outcome outcome;
+    for (uint32_t length = 0; length < FRAME_LENGTH; length += 1 + (uint32_t)random_below(400)) {
+        uint8_t *sealed = random_source(SEALED_FRAME_LENGTH), *frame = sealed + 160;
+        const size_t places[] = {length, length + random_below(FRAME_LENGTH - length), FRAME_LENGTH - 1};
+        EACH_VARIANT {
+            const size_t place = places[random_below(3)];
+            seal_frames(&variant->kernels, 0, 0, sealed, 0, 1, 0, &length);
+            frame[place] = 1;
+            verify_frames(&variant->kernels, 0, 0, sealed, 0, 1, 0, &outcome);
+            const int reason = outcome.reasons[0];
+            identify(kernels(), R96_MOD96, ADDRESS_BLAKE3, frame, 0, 1, sealed + 96, 0, sealed + 64, 0, 0);
+            verify_frames(&variant->kernels, 0, 0, sealed, 0, 1, 0, &outcome);
+            if (reason != CONTENT_ADDRESS || outcome.reasons[0] != TAIL) {
+                fail(variant->name, "reason for a byte after the payload", length, place);
+            }
+        }
+    }
+}
+
 static void check_count(size_t count)
 {
     check_blake3_frames(count);
@@ -490,6 +560,9 @@ static void check_all(void)
     }
     check_r96_constant();
     check_r96_padded();
+    check_is_zero();
+    check_each_length();
+    check_dirty_tails();
 }
 
 int main(int argc, char **argv)

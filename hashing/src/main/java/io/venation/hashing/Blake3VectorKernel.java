@@ -14,6 +14,7 @@ import static jdk.incubator.vector.VectorOperators.ROR;
 import static jdk.incubator.vector.VectorOperators.XOR;
 
 import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
 import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.VectorSpecies;
 
@@ -40,6 +41,9 @@ final class Blake3VectorKernel {
     /** Compressions per pass: 16, 8 or 4. */
     static final int LANES = SPECIES.length();
 
+    /** The largest number of frames in a call of {@link #paddedFrames}. */
+    static final int PADDED_LIMIT = 16;
+
     private static final int VECTOR_LENGTH = SPECIES.vectorByteSize();
     private static final int WORDS_PER_BLOCK = BLOCK_LENGTH / Integer.BYTES;
     private static final int WORDS_PER_VALUE = VALUE_LENGTH / Integer.BYTES;
@@ -57,6 +61,9 @@ final class Blake3VectorKernel {
      */
     private static final int CHUNKS_WORTH_A_GROUP = (CHUNKS_PER_FRAME - 1) * LANES;
 
+    /** If payloads have more chunks on average, whole frames are faster, because their parents need no transposition. */
+    private static final int PADDED_CHUNKS_LIMIT = 10;
+
     private static final int[] PERMUTATION = {2, 6, 3, 10, 7, 0, 4, 13, 1, 11, 12, 5, 9, 14, 15, 8};
 
     /** Offset of the message word in the transposed block, for each of the 7 × 16 uses. */
@@ -70,7 +77,7 @@ final class Blake3VectorKernel {
 
     private final MemorySegment scratch = Memory.allocate(
             (2L * WORDS_PER_BLOCK + 2L * WORDS_PER_VALUE + CHUNKS_PER_FRAME * WORDS_PER_VALUE + 2L) * VECTOR_LENGTH
-                    + (long) LANES * CHUNKS_PER_FRAME * VALUE_LENGTH);
+                    + (long) Math.max(LANES, PADDED_LIMIT) * Blake3PaddedTree.LENGTH);
     private final long words = scratch.address();
     private final long halfTransposed = words + (long) WORDS_PER_BLOCK * VECTOR_LENGTH;
     private final long keys = halfTransposed + (long) WORDS_PER_BLOCK * VECTOR_LENGTH;
@@ -193,6 +200,86 @@ final class Blake3VectorKernel {
         parentRows(rows, 2L * VALUE_LENGTH, chunkCount / 4, keyWords, flags, rows, VALUE_LENGTH);
         parentRows(rows, 3L * VALUE_LENGTH, frameCount, keyWords, flags, rows + VALUE_LENGTH, 3L * VALUE_LENGTH);
         parentRows(rows + VALUE_LENGTH, 3L * VALUE_LENGTH, frameCount, keyWords, flags | ROOT, digests, digestStride);
+    }
+
+    /**
+     * Computes the digests of frames that end in zeroes. Only the nodes over the payloads get a lane ({@link Blake3PaddedTree}). Frame i has
+     * the payload length {@code lengths[firstIndex + i]}.
+     */
+    void paddedFrames(
+            final long source,
+            final long stride,
+            final int count,
+            final int[] lengths,
+            final int firstIndex,
+            final long iv,
+            final long digests,
+            final long digestStride) {
+        int chunkCount = 0;
+        for (int i = 0; i < count; i++) {
+            chunkCount += Blake3PaddedTree.chunkCount(lengths[firstIndex + i]);
+        }
+        if (chunkCount > count * PADDED_CHUNKS_LIMIT) {
+            frames(source, stride, count, iv, 0, digests, digestStride);
+            return;
+        }
+        if (count == 1 && chunkCount < LANES_WORTH_A_PASS) {
+            Blake3PaddedTree.digest(source, lengths[firstIndex], iv, rows, digests);
+            return;
+        }
+        final long treeLength = Blake3PaddedTree.LENGTH;
+        final long pairs = rows + Blake3PaddedTree.PAIRS_OFFSET;
+        final long fours = rows + Blake3PaddedTree.FOURS_OFFSET;
+        final long rootBlocks = rows + Blake3PaddedTree.ROOT_BLOCK_OFFSET;
+        for (int i = 0; i < count; i++) {
+            Blake3PaddedTree.reset(rows + i * treeLength);
+        }
+        broadcastKeys(iv);
+        payloadNodes(source, stride, count, lengths, firstIndex, CHUNK_LENGTH, rows);
+        payloadNodes(rows, treeLength, count, lengths, firstIndex, 2 * CHUNK_LENGTH, pairs);
+        payloadNodes(pairs, treeLength, count, lengths, firstIndex, 4 * CHUNK_LENGTH, fours);
+        parentRows(fours, treeLength, count, iv, 0, rootBlocks, treeLength);
+        parentRows(rootBlocks, treeLength, count, iv, ROOT, digests, digestStride);
+    }
+
+    /** Computes the nodes of one level that cover payload. Each node covers {@code span} bytes of its frame. */
+    private void payloadNodes(
+            final long source,
+            final long stride,
+            final int count,
+            final int[] lengths,
+            final int firstIndex,
+            final int span,
+            final long values) {
+        final boolean isChunk = span == CHUNK_LENGTH;
+        final long inputLength = isChunk ? CHUNK_LENGTH : BLOCK_LENGTH;
+        putCounters(0, 0);
+        int lane = 0;
+        for (int i = 0; i < count; i++) {
+            for (int node = 0; node * span < lengths[firstIndex + i]; node++) {
+                sources[lane] = source + i * stride + node * inputLength;
+                targets[lane] = values + (long) i * Blake3PaddedTree.LENGTH + (long) node * VALUE_LENGTH;
+                Memory.putInt(counters + (long) lane * Integer.BYTES, isChunk ? node : 0);
+                if (++lane == LANES) {
+                    nodePass(isChunk, lane);
+                    lane = 0;
+                }
+            }
+        }
+        if (lane > 0) {
+            nodePass(isChunk, lane);
+        }
+    }
+
+    private void nodePass(final boolean isChunk, final int laneCount) {
+        Arrays.fill(sources, laneCount, LANES, sources[0]);
+        if (isChunk) {
+            chunkPass(0, state);
+        } else {
+            transpose(0);
+            compress(keys, words, PARENT, state);
+        }
+        scatter(state, laneCount);
     }
 
     /**

@@ -196,6 +196,35 @@ public interface FrameKernels {
             long r96DigestStride);
 
     /**
+     * Gives the same results as {@link #identify} for frames that end in zeroes. The Java kernels skip the zeroes; the C kernels do so only
+     * when they seal and verify. The time depends on the lengths, and R96 may count in tables with any mechanism.
+     *
+     * @param rule            maps bytes to classes.
+     * @param digestAlgorithm algorithm of the digests.
+     * @param source          address of the first frame.
+     * @param stride          bytes between frame starts.
+     * @param count           number of frames.
+     * @param payloadLengths  0..12,288 for each frame. All later bytes of the frame must be zero, or its digests are undefined.
+     * @param digests         address of the first digest.
+     * @param digestStride    bytes between digest starts.
+     * @param r96Digests      address of the first R96 digest.
+     * @param r96DigestStride bytes between R96 digest starts.
+     */
+    default void identifyPadded(
+            final R96Rule rule,
+            final DigestAlgorithm digestAlgorithm,
+            final long source,
+            final long stride,
+            final int count,
+            final int[] payloadLengths,
+            final long digests,
+            final long digestStride,
+            final long r96Digests,
+            final long r96DigestStride) {
+        identify(rule, digestAlgorithm, source, stride, count, digests, digestStride, r96Digests, r96DigestStride);
+    }
+
+    /**
      * Computes the ids of receipts: SHA3-256 of {@code "HOLO-RECEIPT-1"} and the 128 bytes of the receipt (lattice
      * model §6).
      *

@@ -11,6 +11,9 @@ import java.util.Arrays;
  */
 final class R96ScalarKernel {
     private static final int BYTE_VALUES = 256;
+    /** For fewer bytes, summing and clearing the tables takes longer than they save. */
+    private static final int LENGTH_WORTH_TABLES = 2_048;
+
     private static final int[][] CLASS_OF = new int[R96Rule.values().length][BYTE_VALUES];
 
     static {
@@ -29,11 +32,29 @@ final class R96ScalarKernel {
      *
      * @param rule      maps bytes to classes.
      * @param source    address of the frame.
+     * @param length    bytes of the frame after which only zeroes follow.
      * @param histogram address of the output, 96 u32.
      */
-    void histogram(final R96Rule rule, final long source, final long histogram) {
+    void histogram(final R96Rule rule, final long source, final int length, final long histogram) {
+        final int[] classOf = CLASS_OF[rule.id()];
+        final int[] sums = classCounts;
+        final int tabledLength = length < LENGTH_WORTH_TABLES ? 0 : length & -Long.BYTES;
+        if (tabledLength > 0) {
+            countInTables(classOf, source, tabledLength);
+        }
+        for (int offset = tabledLength; offset < length; offset++) {
+            sums[classOf[Memory.getByte(source + offset) & 0xFF]]++;
+        }
+        sums[classOf[0]] += FrameKernels.FRAME_LENGTH - length;
+        for (int i = 0; i < FrameKernels.CLASS_COUNT; i++) {
+            Memory.putInt(histogram + (long) i * Integer.BYTES, sums[i]);
+            sums[i] = 0;
+        }
+    }
+
+    private void countInTables(final int[] classOf, final long source, final int length) {
         final int[] counts = this.counts;
-        for (int offset = 0; offset < FrameKernels.FRAME_LENGTH; offset += Long.BYTES) {
+        for (int offset = 0; offset < length; offset += Long.BYTES) {
             final long word = Memory.getLong(source + offset);
             counts[(int) word & 0xFF]++;
             counts[1 * BYTE_VALUES + ((int) (word >>> 8) & 0xFF)]++;
@@ -44,7 +65,6 @@ final class R96ScalarKernel {
             counts[6 * BYTE_VALUES + ((int) (word >>> 48) & 0xFF)]++;
             counts[7 * BYTE_VALUES + (int) (word >>> 56)]++;
         }
-        final int[] classOf = CLASS_OF[rule.id()];
         final int[] sums = classCounts;
         for (int value = 0; value < BYTE_VALUES; value++) {
             int sum = 0;
@@ -54,9 +74,5 @@ final class R96ScalarKernel {
             sums[classOf[value]] += sum;
         }
         Arrays.fill(counts, 0);
-        for (int i = 0; i < FrameKernels.CLASS_COUNT; i++) {
-            Memory.putInt(histogram + (long) i * Integer.BYTES, sums[i]);
-            sums[i] = 0;
-        }
     }
 }

@@ -5,11 +5,11 @@ import java.lang.ref.Reference;
 
 /** Implements {@link FrameKernels} in plain Java, one frame after the other. Runs on every JVM. */
 public final class ScalarFrameKernels implements FrameKernels {
-    private final MemorySegment scratch = Memory.allocate(
-            2L * DIGEST_LENGTH + (long) Blake3ScalarKernel.CHUNKS_PER_FRAME * DIGEST_LENGTH + HISTOGRAM_LENGTH);
+    private final MemorySegment scratch =
+            Memory.allocate(2L * DIGEST_LENGTH + Blake3PaddedTree.LENGTH + HISTOGRAM_LENGTH);
     private final long iv = scratch.address();
     private final long values = iv + 2L * DIGEST_LENGTH;
-    private final long histogram = values + (long) Blake3ScalarKernel.CHUNKS_PER_FRAME * DIGEST_LENGTH;
+    private final long histogram = values + Blake3PaddedTree.LENGTH;
     private final long[] sha3State = new long[Sha3ScalarKernel.LANES];
     private final ReceiptMessages receiptMessages = new ReceiptMessages(this);
     private final R96ScalarKernel r96 = new R96ScalarKernel();
@@ -100,7 +100,7 @@ public final class ScalarFrameKernels implements FrameKernels {
     public void r96Histograms(
             final R96Rule rule, final long source, final long stride, final int count, final long histograms) {
         for (int i = 0; i < count; i++) {
-            r96.histogram(rule, source + i * stride, histograms + (long) i * HISTOGRAM_LENGTH);
+            r96.histogram(rule, source + i * stride, FRAME_LENGTH, histograms + (long) i * HISTOGRAM_LENGTH);
         }
     }
 
@@ -116,15 +116,52 @@ public final class ScalarFrameKernels implements FrameKernels {
             final long r96Digests,
             final long r96DigestStride) {
         for (int i = 0; i < count; i++) {
-            final long frame = source + i * stride;
-            final long digest = digests + i * digestStride;
-            switch (digestAlgorithm) {
-                case BLAKE3 -> Blake3ScalarKernel.frame(frame, iv, 0, values, digest);
-                case SHA3_256 -> Sha3ScalarKernel.hash(frame, FRAME_LENGTH, sha3State, digest);
-            }
-            r96.histogram(rule, frame, histogram);
-            Sha3ScalarKernel.hash(histogram, HISTOGRAM_LENGTH, sha3State, r96Digests + i * r96DigestStride);
+            identifyFrame(
+                    rule,
+                    digestAlgorithm,
+                    source + i * stride,
+                    FRAME_LENGTH,
+                    digests + i * digestStride,
+                    r96Digests + i * r96DigestStride);
         }
+    }
+
+    @Override
+    public void identifyPadded(
+            final R96Rule rule,
+            final DigestAlgorithm digestAlgorithm,
+            final long source,
+            final long stride,
+            final int count,
+            final int[] payloadLengths,
+            final long digests,
+            final long digestStride,
+            final long r96Digests,
+            final long r96DigestStride) {
+        for (int i = 0; i < count; i++) {
+            identifyFrame(
+                    rule,
+                    digestAlgorithm,
+                    source + i * stride,
+                    payloadLengths[i],
+                    digests + i * digestStride,
+                    r96Digests + i * r96DigestStride);
+        }
+    }
+
+    private void identifyFrame(
+            final R96Rule rule,
+            final DigestAlgorithm digestAlgorithm,
+            final long frame,
+            final int payloadLength,
+            final long digest,
+            final long r96Digest) {
+        switch (digestAlgorithm) {
+            case BLAKE3 -> Blake3PaddedTree.digest(frame, payloadLength, iv, values, digest);
+            case SHA3_256 -> Sha3ScalarKernel.hash(frame, FRAME_LENGTH, sha3State, digest);
+        }
+        r96.histogram(rule, frame, payloadLength, histogram);
+        Sha3ScalarKernel.hash(histogram, HISTOGRAM_LENGTH, sha3State, r96Digest);
         Reference.reachabilityFence(this);
     }
 

@@ -15,10 +15,13 @@ import java.lang.ref.Reference;
  */
 public final class VectorFrameKernels implements FrameKernels {
     /** Number of frames whose histograms are hashed in one call. */
-    private static final int BATCH = 16;
+    private static final int BATCH = Blake3VectorKernel.PADDED_LIMIT;
 
     /** From this number of messages on, a vector pass is at least as fast as hashing them one after the other. */
     private static final int LANES_WORTH_A_PASS = Sha3VectorKernel.LANES == 2 ? 2 : 3;
+
+    /** Up to this payload length, counting the payload in tables is faster than counting the whole frame in vectors. */
+    private static final int SCALAR_R96_LIMIT = 2_048;
 
     private static final String AVX_FLAG = "UseAVX";
     private static final int AVX2 = 2;
@@ -159,15 +162,17 @@ public final class VectorFrameKernels implements FrameKernels {
     public void r96Histograms(
             final R96Rule rule, final long source, final long stride, final int count, final long histograms) {
         for (int i = 0; i < count; i++) {
-            final long frame = source + i * stride;
-            final long histogram = histograms + (long) i * HISTOGRAM_LENGTH;
-            if (VECTOR_R96) {
-                r96.histogram(rule, frame, histogram);
-            } else {
-                scalarR96.histogram(rule, frame, histogram);
-            }
+            r96Histogram(rule, source + i * stride, FRAME_LENGTH, histograms + (long) i * HISTOGRAM_LENGTH);
         }
         Reference.reachabilityFence(this);
+    }
+
+    private void r96Histogram(final R96Rule rule, final long frame, final int payloadLength, final long histogram) {
+        if (VECTOR_R96 && payloadLength > SCALAR_R96_LIMIT) {
+            r96.histogram(rule, frame, histogram);
+        } else {
+            scalarR96.histogram(rule, frame, payloadLength, histogram);
+        }
     }
 
     @Override
@@ -187,6 +192,40 @@ public final class VectorFrameKernels implements FrameKernels {
             final long digest = digests + i * digestStride;
             digests(digestAlgorithm, first, stride, frameCount, digest, digestStride);
             r96Histograms(rule, first, stride, frameCount, histograms);
+            sha3(
+                    histograms,
+                    HISTOGRAM_LENGTH,
+                    HISTOGRAM_LENGTH,
+                    frameCount,
+                    r96Digests + i * r96DigestStride,
+                    r96DigestStride);
+        }
+    }
+
+    @Override
+    public void identifyPadded(
+            final R96Rule rule,
+            final DigestAlgorithm digestAlgorithm,
+            final long source,
+            final long stride,
+            final int count,
+            final int[] payloadLengths,
+            final long digests,
+            final long digestStride,
+            final long r96Digests,
+            final long r96DigestStride) {
+        for (int i = 0; i < count; i += BATCH) {
+            final int frameCount = Math.min(BATCH, count - i);
+            final long first = source + i * stride;
+            final long digest = digests + i * digestStride;
+            switch (digestAlgorithm) {
+                case BLAKE3 ->
+                    blake3.paddedFrames(first, stride, frameCount, payloadLengths, i, iv, digest, digestStride);
+                case SHA3_256 -> sha3(first, stride, FRAME_LENGTH, frameCount, digest, digestStride);
+            }
+            for (int j = 0; j < frameCount; j++) {
+                r96Histogram(rule, first + j * stride, payloadLengths[i + j], histograms + (long) j * HISTOGRAM_LENGTH);
+            }
             sha3(
                     histograms,
                     HISTOGRAM_LENGTH,

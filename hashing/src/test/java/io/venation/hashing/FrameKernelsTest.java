@@ -80,6 +80,79 @@ abstract class FrameKernelsTest {
     }
 
     @Test
+    void shouldIdentifyEachPayloadLengthLikeTheWholeFrame() {
+        final Random random = new Random(65);
+        final MemorySegment frame = arena.allocate(FRAME_LENGTH);
+        for (int length = 0; length <= FRAME_LENGTH; length++) {
+            if (length > 0) {
+                frame.set(ValueLayout.JAVA_BYTE, length - 1L, (byte) random.nextInt(1, 256));
+            }
+            // the scalar kernels count single bytes; the others use them, or choose by whole chunks
+            if (kernels.mechanism() == Mechanism.SCALAR || (length + 1) % 1_024 <= 2) {
+                assertPaddedLikeWhole(RULES[length % RULES.length], DigestAlgorithm.BLAKE3, frame.address(), 0, length);
+            }
+        }
+    }
+
+    @Test
+    void shouldIdentifyBatchesOfMixedPayloadLengthsLikeWholeFrames() {
+        final Random random = new Random(66);
+        final int stride = FRAME_LENGTH + 161;
+        for (final int count : new int[] {2, 5, 16, 17, 35}) {
+            for (final int bound : new int[] {1, 1_100, FRAME_LENGTH, 4 * FRAME_LENGTH}) {
+                final int[] lengths = random.ints(count, 0, bound)
+                        .map(length -> Math.min(length, FRAME_LENGTH))
+                        .toArray();
+                final byte[] frames = new byte[count * stride];
+                random.nextBytes(frames);
+                for (int i = 0; i < count; i++) {
+                    Arrays.fill(frames, i * stride + lengths[i], i * stride + FRAME_LENGTH, (byte) 0);
+                }
+                final DigestAlgorithm algorithm = count == 2 ? DigestAlgorithm.SHA3_256 : DigestAlgorithm.BLAKE3;
+                assertPaddedLikeWhole(
+                        RULES[random.nextInt(RULES.length)],
+                        algorithm,
+                        bytes(frames).address(),
+                        stride,
+                        lengths);
+            }
+        }
+    }
+
+    private void assertPaddedLikeWhole(
+            final R96Rule rule,
+            final DigestAlgorithm algorithm,
+            final long source,
+            final int stride,
+            final int... lengths) {
+        final long step = 2L * DIGEST_LENGTH + 1;
+        final MemorySegment whole = arena.allocate(step * lengths.length).fill(GUARD);
+        final MemorySegment padded = arena.allocate(step * lengths.length).fill(GUARD);
+        scalar.identify(
+                rule,
+                algorithm,
+                source,
+                stride,
+                lengths.length,
+                whole.address(),
+                step,
+                whole.address() + DIGEST_LENGTH,
+                step);
+        kernels.identifyPadded(
+                rule,
+                algorithm,
+                source,
+                stride,
+                lengths.length,
+                lengths,
+                padded.address(),
+                step,
+                padded.address() + DIGEST_LENGTH,
+                step);
+        assertEquals(-1, whole.mismatch(padded), () -> rule + " " + algorithm + " " + Arrays.toString(lengths));
+    }
+
+    @Test
     void shouldGiveTheKnownAnswers() {
         for (final TestFrames.KnownAnswer answer : TestFrames.knownAnswers()) {
             final byte[] message = TestFrames.message(answer.message());

@@ -87,12 +87,13 @@ public final class FrameSealer {
                     sealedFrame + SealedFrameLayout.FRAME_OFFSET + payloadLength, LatticeFrame.LENGTH - payloadLength);
         }
         final long firstReceipt = address + SealedFrameLayout.RECEIPT_OFFSET;
-        kernels.identify(
+        kernels.identifyPadded(
                 suite.rule(),
                 suite.digestAlgorithm(),
                 address + SealedFrameLayout.FRAME_OFFSET,
                 stride,
                 count,
+                payloadLengths,
                 firstReceipt + ReceiptLayout.DIGEST_OFFSET,
                 stride,
                 firstReceipt + ReceiptLayout.R96_DIGEST_OFFSET,

@@ -51,6 +51,7 @@ public final class FrameVerifier {
     private final long addresses;
     private final long digests;
     private final long envelopes;
+    private final int[] hashedLengths = new int[MAX_COUNT];
     private final ReceiptFlyweight receipt = new ReceiptFlyweight();
 
     /**
@@ -114,13 +115,17 @@ public final class FrameVerifier {
                     sealedFrame + SealedFrameLayout.RECEIPT_OFFSET,
                     receipts + i * ReceiptLayout.LENGTH,
                     ReceiptLayout.LENGTH);
+            hashedLengths[i] = lengthToHash(
+                    sealedFrame + SealedFrameLayout.FRAME_OFFSET,
+                    receipt.wrap(receipts + (long) i * ReceiptLayout.LENGTH).payloadLength());
         }
-        kernels.identify(
+        kernels.identifyPadded(
                 suite.rule(),
                 suite.digestAlgorithm(),
                 address + SealedFrameLayout.FRAME_OFFSET,
                 stride,
                 count,
+                hashedLengths,
                 addresses,
                 DIGEST_LENGTH,
                 digests,
@@ -128,8 +133,7 @@ public final class FrameVerifier {
         long good = 0;
         for (int i = 0; i < count; i++) {
             final long expectedSequence = firstSequence == ANY_SEQUENCE ? ANY_SEQUENCE : firstSequence + i;
-            final long frame = address + i * stride + SealedFrameLayout.FRAME_OFFSET;
-            final RejectReason reason = reason(i, frame, expectedSequence, onLink);
+            final RejectReason reason = reason(i, expectedSequence, onLink);
             OffHeap.putU8(outcome + REASONS_OFFSET + i, reason.code());
             if (reason == RejectReason.NONE) {
                 good |= 1L << i;
@@ -179,7 +183,7 @@ public final class FrameVerifier {
         return receipts;
     }
 
-    private RejectReason reason(final int index, final long frame, final long expectedSequence, final boolean onLink) {
+    private RejectReason reason(final int index, final long expectedSequence, final boolean onLink) {
         final RejectReason envelopeReason = envelopeReason(envelope(index));
         if (envelopeReason != RejectReason.NONE) {
             return envelopeReason;
@@ -199,11 +203,20 @@ public final class FrameVerifier {
         if (!OffHeap.isSame(receipt.r96Digest(), digests + index * DIGEST_LENGTH, DIGEST_LENGTH)) {
             return RejectReason.R96_DIGEST;
         }
-        final int payloadLength = (int) receipt.payloadLength();
-        if (!OffHeap.isZero(frame + payloadLength, LatticeFrame.LENGTH - payloadLength)) {
+        if (hashedLengths[index] != receipt.payloadLength()) {
             return RejectReason.TAIL;
         }
         return RejectReason.NONE;
+    }
+
+    /**
+     * Returns the payload length if only zeroes follow the payload, else the length of a frame. This one test decides both on the bytes to
+     * hash and on {@link RejectReason#TAIL}, so a concurrent writer cannot make the two disagree.
+     */
+    private static int lengthToHash(final long frame, final long payloadLength) {
+        final boolean isPadded = Long.compareUnsigned(payloadLength, LatticeFrame.LENGTH) < 0
+                && OffHeap.isZero(frame + payloadLength, LatticeFrame.LENGTH - (int) payloadLength);
+        return isPadded ? (int) payloadLength : LatticeFrame.LENGTH;
     }
 
     private static RejectReason envelopeReason(final long envelope) {

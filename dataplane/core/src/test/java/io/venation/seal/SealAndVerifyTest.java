@@ -8,6 +8,7 @@ import io.venation.ReferenceKernels;
 import io.venation.TestFrames;
 import io.venation.frame.C768Schedule;
 import io.venation.frame.LatticeFrame;
+import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
@@ -69,6 +70,34 @@ class SealAndVerifyTest {
                     }
                     sealer.sealHashed(address, SealedFrameLayout.STRIDE, count, 700);
                     assertArrayEquals(expected, memory.toArray(ValueLayout.JAVA_BYTE), rule + " " + algorithm);
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("kernels")
+    void shouldHashAndRejectOneByteAfterThePayload(final FrameKernels kernels) {
+        final int stride = SealedFrameLayout.STRIDE;
+        final FrameSealer sealer = new FrameSealer(kernels, Suite.DEFAULT, false);
+        final FrameVerifier verifier = new FrameVerifier(kernels, Suite.DEFAULT);
+        try (Arena arena = Arena.ofConfined()) {
+            final long first = arena.allocate(2L * stride).address();
+            final long second = first + stride;
+            for (final int length : new int[] {0, 134, 1_024, 5_001, 12_287}) {
+                for (final int place :
+                        new int[] {length, (length + LatticeFrame.LENGTH) / 2, LatticeFrame.LENGTH - 1}) {
+                    final String message = "length=" + length + " place=" + place;
+                    sealer.seal(first, stride, 2, 0, new int[] {7, length});
+                    OffHeap.putU8(second + SealedFrameLayout.FRAME_OFFSET + place, 1);
+                    assertEquals(1, verifier.verify(first, stride, 2, 0, false), message);
+                    assertEquals(RejectReason.DIGEST, verifier.reason(1), message);
+
+                    sealer.seal(second, stride, 1, 1, new int[] {LatticeFrame.LENGTH});
+                    OffHeap.putU64(
+                            second + SealedFrameLayout.RECEIPT_OFFSET + ReceiptLayout.PAYLOAD_LENGTH_OFFSET, length);
+                    assertEquals(1, verifier.verify(first, stride, 2, 0, false), message);
+                    assertEquals(RejectReason.TAIL, verifier.reason(1), message);
                 }
             }
         }
