@@ -25,6 +25,7 @@ public record LinkMetrics(Path directory) implements Metrics.Source {
         try (JournalControl control = JournalControl.open(directory)) {
             samples.add(Metric.LINK_DURABLE_FRAMES_TOTAL, control.durable());
             samples.add(Metric.LINK_WRITTEN_FRAMES_TOTAL, control.written());
+            addConsumers(samples, control);
             for (final PeerStatus peer : control.peers()) {
                 final Map<String, String> labels = Map.of(Samples.PEER, peer.name());
                 final long durable = peer.durable();
@@ -42,6 +43,16 @@ public record LinkMetrics(Path directory) implements Metrics.Source {
                     addKnown(samples, Metric.LINK_CAPACITY_BYTES_PER_SECOND, labels, peer.lineBytesPerSecond(), 1);
                 }
             }
+        }
+    }
+
+    private void addConsumers(final Samples samples, final JournalControl control) throws IOException {
+        for (final ConsumerStatus consumer :
+                ConsumerStatus.list(directory, control, SystemEpochClock.INSTANCE.time())) {
+            final Map<String, String> labels = Map.of("consumer", consumer.name());
+            samples.add(Metric.LINK_CONSUMER_LAG, labels, (double) consumer.lagCount());
+            samples.add(Metric.LINK_CONSUMER_LAG_SECONDS, labels, consumer.lagMs() / 1e3);
+            samples.add(Metric.LINK_CONSUMER_BLOCKED, labels, consumer.failure().isEmpty() ? 0 : 1);
         }
     }
 

@@ -9,6 +9,7 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
+import io.venation.journal.StreamContent;
 import io.venation.receipt.Suite;
 import io.venation.seal.FrameSealer;
 import io.venation.seal.ResultCode;
@@ -19,13 +20,15 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.UUID;
 import org.agrona.BufferUtil;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Writes to the journal of a stream. A {@link LinkSource} in any process sends it to other sites.
+ * Writes to the journal of a byte stream. A {@link LinkSource} in any process sends it to other sites. For messages, use
+ * {@link LinkMessageWriter}.
  *
  * <p>One thread offers frames. Another one runs {@link #commit()}, so that {@link #offer} never waits for the disk.
  * Allocates nothing between segments of the journal.
@@ -45,11 +48,7 @@ public final class LinkWriter implements AutoCloseable {
             final Retention retention) {
         this.journal = journal;
         this.acknowledgement = acknowledgement;
-        journal.control()
-                .requireSites(
-                        acknowledgement instanceof final Acknowledgement.Replicated replicated
-                                ? replicated.siteCount()
-                                : 0);
+        requireSites(journal.control(), acknowledgement);
         commit = new JournalCommit(journal, retention, SystemNanoClock.INSTANCE);
         sealer = new FrameSealer(kernels, journal.suite(), true);
     }
@@ -62,7 +61,8 @@ public final class LinkWriter implements AutoCloseable {
      * @param acknowledgement determines {@link #acknowledged()}.
      * @param retention       what to keep.
      * @return the writer.
-     * @throws IOException if another writer has the journal open, the directory contains other files, or the disk fails.
+     * @throws IOException if another writer has the journal open, the directory contains messages or other files, or the
+     *                     disk fails.
      */
     public static LinkWriter open(
             final Path directory,
@@ -70,7 +70,25 @@ public final class LinkWriter implements AutoCloseable {
             final Acknowledgement acknowledgement,
             final Retention retention)
             throws IOException {
-        return new LinkWriter(journal(directory, kernels), kernels, acknowledgement, retention);
+        return new LinkWriter(journal(directory, kernels, StreamContent.BYTES), kernels, acknowledgement, retention);
+    }
+
+    static void requireSites(final JournalControl control, final Acknowledgement acknowledgement) {
+        control.requireSites(
+                acknowledgement instanceof final Acknowledgement.Replicated replicated ? replicated.siteCount() : 0);
+    }
+
+    /** Opens or creates a journal for a writer. Throws if it has another content. */
+    static FrameJournal journal(final Path directory, final FrameKernels kernels, final StreamContent content)
+            throws IOException {
+        final FrameJournal journal = journal(directory, kernels);
+        try {
+            journal.declare(content);
+            return journal;
+        } catch (final IOException | RuntimeException e) {
+            CloseHelper.quietClose(journal);
+            throw e;
+        }
     }
 
     static FrameJournal journal(final Path directory, final FrameKernels kernels) throws IOException {
@@ -144,11 +162,14 @@ public final class LinkWriter implements AutoCloseable {
      *     before this writer was opened.
      */
     public long acknowledged() {
+        return acknowledged(journal.control(), acknowledgement);
+    }
+
+    static long acknowledged(final JournalControl control, final Acknowledgement acknowledgement) {
         return switch (acknowledgement) {
-            case Acknowledgement.Written _ -> journal.control().written();
-            case Acknowledgement.Durable _ -> journal.control().durable();
-            case final Acknowledgement.Replicated replicated ->
-                journal.control().replicated(replicated.siteCount());
+            case Acknowledgement.Written _ -> control.written();
+            case Acknowledgement.Durable _ -> control.durable();
+            case final Acknowledgement.Replicated replicated -> control.replicated(replicated.siteCount());
         };
     }
 

@@ -28,6 +28,9 @@ public enum Metric {
     LINK_LOSS_RATIO("lost", "Share of the data that the line has lost since the connection began."),
     LINK_RATE_BYTES_PER_SECOND("rate", "Rate of the last second, with all headers."),
     LINK_CAPACITY_BYTES_PER_SECOND("capacity", "Rate that the line carries, as far as it is known."),
+    LINK_CONSUMER_LAG("unread", "Durable messages after the position of a consumer; frames in a byte stream."),
+    LINK_CONSUMER_LAG_SECONDS("unread for", "Age of the oldest data that a consumer has not committed."),
+    LINK_CONSUMER_BLOCKED("blocked consumer", "1 if a consumer cannot continue at its position, else 0."),
     ROUND_TRIP_SECONDS("round trip", "Round trip to another site, or to a neighbour of a node."),
 
     NODES("nodes", "Nodes of the network, by state."),

@@ -1,0 +1,352 @@
+package io.venation.link;
+
+import io.venation.hashing.FrameKernels;
+import io.venation.hashing.Kernels;
+import io.venation.journal.JournalControl;
+import io.venation.journal.StreamContent;
+import io.venation.message.ControlledMessageHandler;
+import io.venation.message.MessageHandler;
+import io.venation.message.MessageHeader;
+import io.venation.message.MessageLimits;
+import io.venation.message.MessageLoss;
+import io.venation.message.internal.Delivery;
+import io.venation.message.internal.MessageDecoder;
+import io.venation.message.internal.MessageLayout;
+import io.venation.message.internal.ReassemblyPool;
+import io.venation.message.internal.StreamEnd;
+import io.venation.seal.RejectReason;
+import io.venation.store.StoreException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
+
+/**
+ * Reads the messages of a stream from its journal, at any site. The writer can be another process.
+ *
+ * <p>A handler sees only whole, verified messages, in order. The reader leaves no message out by itself: it returns a negative code
+ * until the journal is repaired or the caller {@linkplain #skip() skips}.
+ *
+ * <p>One thread. Allocates nothing for a message.
+ */
+public final class LinkMessageReader implements AutoCloseable {
+    /** The next message is no longer in the journal, or has never been there. Call {@link #skip()}. */
+    public static final int NOT_KEPT = LinkReader.NOT_KEPT;
+    /** A frame of the next message is damaged. A running source or sink repairs it: poll again later, or call {@link #skip()}. */
+    public static final int DAMAGED = LinkReader.DAMAGED;
+    /** The next message exceeds the reader's {@link MessageLimits}. Open a reader with a higher limit, or call {@link #skip()}. */
+    public static final int TOO_LONG = -3;
+
+    private final Path directory;
+    private final FrameKernels kernels = Kernels.select();
+    private final FrameCursor frames;
+    private final Delivery delivery = new Delivery((sessionId, cause) -> onLoss(cause));
+    private final MessageDecoder decoder;
+    /** Whether the decoder has begun the current frame. */
+    private boolean isInFrame;
+    /** Whether the reader continues with the next message that starts, whatever its number is. */
+    private boolean takesAnyNumber;
+    /** The negative result of the last poll, or 0. */
+    private int obstacle;
+
+    private MessageLoss loss;
+    private long lostNumber;
+    private boolean isPolling;
+    private boolean isClosed;
+
+    private LinkMessageReader(final Path directory, final MessageLimits limits) throws IOException {
+        this.directory = directory;
+        decoder = new MessageDecoder(0, new ReassemblyPool(Objects.requireNonNull(limits, "limits")), delivery);
+        frames = new FrameCursor(directory, StreamContent.MESSAGES, kernels);
+    }
+
+    /** Calls {@link #open(Path, MessageLimits)} with the limits of the system properties. */
+    public static LinkMessageReader open(final Path directory) throws IOException {
+        return open(directory, MessageLimits.ofProperties());
+    }
+
+    /**
+     * Opens a journal at its first kept message.
+     *
+     * @param directory of the journal.
+     * @param limits    the longest message.
+     * @return the reader.
+     * @throws IOException if the directory contains no journal, or a byte stream.
+     */
+    public static LinkMessageReader open(final Path directory, final MessageLimits limits) throws IOException {
+        final LinkMessageReader reader = new LinkMessageReader(directory, limits);
+        try {
+            reader.seekToFirst();
+            return reader;
+        } catch (final IOException | RuntimeException e) {
+            reader.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Delivers the next messages.
+     *
+     * @param handler receives them. It may close this reader, but not move it.
+     * @param limit   the largest number of messages, ≥ 1.
+     * @return the number of messages, 0 if there are no new ones, {@link #NOT_KEPT}, {@link #DAMAGED} or {@link #TOO_LONG}.
+     * @throws StoreException if a rewind has removed messages before {@link #next()}, or the frames contradict their receipt chain or
+     *                        the format of messages.
+     * @throws IOException    if the disk fails.
+     */
+    public int poll(final MessageHandler handler, final int limit) throws IOException {
+        requireIdle();
+        delivery.begin(handler, limit);
+        return deliver();
+    }
+
+    /** Does the same as {@link #poll}, with a handler that can end the poll. */
+    public int controlledPoll(final ControlledMessageHandler handler, final int limit) throws IOException {
+        requireIdle();
+        delivery.beginControlled(handler, limit);
+        return deliver();
+    }
+
+    private int deliver() throws IOException {
+        int result = 1;
+        final int count;
+        isPolling = true;
+        try {
+            while (result > 0 && delivery.isOpen()) {
+                result = decodeFrame();
+                if (result < 0 && !takesAnyNumber) {
+                    result = bypass(result);
+                }
+            }
+        } finally {
+            isPolling = false;
+            if (isClosed) {
+                frames.close();
+            }
+            count = delivery.end();
+        }
+        obstacle = count == 0 ? Math.min(0, result) : 0;
+        return count == 0 ? obstacle : count;
+    }
+
+    /** Returns a positive number after progress, or else the result of the poll. */
+    private int decodeFrame() throws IOException {
+        final int available = fetch();
+        if (available <= 0) {
+            return available;
+        }
+        final long frame = frames.payloadAddress();
+        if (!isInFrame && !decoder.hasPartial() && firstWholeNumber(frame) > next() && MessageLayout.isValid(frame)) {
+            return NOT_KEPT;
+        }
+        isInFrame = !decoder.decode(frame, frames.receiptAddress());
+        if (loss != null) {
+            return stayAtLoss();
+        }
+        if (!isInFrame) {
+            frames.advance();
+            frames.checkEnd();
+        }
+        return 1;
+    }
+
+    /** Returns the lowest number that a reader can deliver if it starts at this frame. */
+    private static long firstWholeNumber(final long frame) {
+        final boolean endsEarlierMessage = MessageLayout.earlierFrames(frame) > 0 && MessageLayout.count(frame) > 0;
+        return MessageLayout.firstNumber(frame) + (endsEarlierMessage ? 1 : 0);
+    }
+
+    private int fetch() throws IOException {
+        while (true) {
+            final int available = frames.fetch();
+            if (available == FrameCursor.REWOUND) {
+                frames.passForks(next());
+                moveTo(next());
+            } else if (available <= 0 || !takesAnyNumber || !MessageLayout.isValid(frames.payloadAddress())) {
+                return available;
+            } else if (isInsideMessage(frames.payloadAddress())) {
+                frames.advance();
+            } else {
+                restart(Math.max(next(), firstWholeNumber(frames.payloadAddress())));
+                return available;
+            }
+        }
+    }
+
+    /** Such a frame does not tell the next number, because its message can be aborted. */
+    private static boolean isInsideMessage(final long frame) {
+        return MessageLayout.earlierFrames(frame) > 0 && MessageLayout.count(frame) == 0;
+    }
+
+    private void onLoss(final MessageLoss cause) {
+        if (loss == null) {
+            loss = cause;
+            lostNumber = next();
+        }
+        if (MessageLayout.count(frames.payloadAddress()) > 0) { // otherwise the poll may still bypass the frame
+            delivery.stop();
+        }
+    }
+
+    /** The decoder would continue after the lost message. */
+    private int stayAtLoss() throws StoreException {
+        final MessageLoss cause = loss;
+        loss = null;
+        restart(lostNumber);
+        return switch (cause) {
+            case TOO_LONG -> TOO_LONG;
+            case MISSING_FRAMES -> NOT_KEPT;
+            default -> throw invalidFrame();
+        };
+    }
+
+    private StoreException invalidFrame() {
+        return new StoreException(
+                directory,
+                "frame " + frames.next() + " does not continue the messages at number " + next()
+                        + ". Another program has written it. Continue at a later message");
+    }
+
+    /** An obstacle does not count if it concerns only a message that a killed writer has left unfinished. */
+    private int bypass(final int code) throws IOException {
+        try (MessageSearch search = search()) {
+            final MessageSearch.Span span = search.framesOf(next());
+            if (span != null && span.first() > frames.next()) {
+                restart(next());
+                frames.moveTo(span.first());
+                return 1;
+            }
+            return code == TOO_LONG && search.frameFrom(next()) == null ? 0 : code;
+        }
+    }
+
+    /**
+     * Continues with the first readable message after a negative result of the last poll. Does nothing after another result.
+     *
+     * @return the new value of {@link #next()}. It is unchanged if the journal has no later message yet.
+     * @throws IOException if the disk fails.
+     */
+    public long skip() throws IOException {
+        requireIdle();
+        if (obstacle == TOO_LONG) {
+            moveTo(next() + 1);
+        } else if (obstacle < 0) {
+            restart(next());
+            takesAnyNumber = true;
+            while (fetch() < 0) {
+                frames.skip();
+            }
+        }
+        return next();
+    }
+
+    /**
+     * Continues at a message. If it is beyond the {@link #end()}, the reader waits for it.
+     *
+     * @param number of the next message to deliver, ≥ 0.
+     * @throws IOException if the disk fails.
+     */
+    public void seek(final long number) throws IOException {
+        if (number < 0) {
+            throw new IllegalArgumentException("number=" + number + ": must be ≥ 0");
+        }
+        requireIdle();
+        frames.ignoreForks();
+        moveTo(number);
+    }
+
+    /**
+     * Continues at the first kept message whose {@linkplain MessageHeader#timeMs() time} is not earlier, or else at the {@link #end()}.
+     *
+     * @param timeMs ms since 1970.
+     * @throws IOException if the disk fails.
+     */
+    public void seekToTime(final long timeMs) throws IOException {
+        seekToFirst();
+        try (MessageSearch search = search()) {
+            final StreamEnd before = search.endBeforeTime(timeMs);
+            if (before != null && before.number() > next()) {
+                moveTo(before.number());
+            }
+        }
+    }
+
+    private void seekToFirst() throws IOException {
+        requireIdle();
+        frames.ignoreForks();
+        frames.moveTo(control().first());
+        restart(0);
+        takesAnyNumber = true;
+        fetch();
+    }
+
+    private void moveTo(final long number) throws IOException {
+        try (MessageSearch search = search()) {
+            frames.moveTo(search.startOf(number));
+        }
+        restart(number);
+    }
+
+    private void restart(final long number) {
+        decoder.restart(number);
+        isInFrame = false;
+        takesAnyNumber = false;
+        obstacle = 0;
+    }
+
+    /** A search that stayed open would keep a deleted segment on the disk. */
+    private MessageSearch search() {
+        return new MessageSearch(directory, control(), kernels);
+    }
+
+    private void requireIdle() {
+        if (isClosed || isPolling) {
+            throw new IllegalStateException(
+                    isClosed ? "the reader is closed" : "a handler must not poll or move the reader that calls it");
+        }
+    }
+
+    /** Returns the number of the next message. */
+    public long next() {
+        return decoder.number();
+    }
+
+    /** Returns the sequence of the frame that the reader needs next. After {@link #DAMAGED}, this is the damaged frame. */
+    public long nextFrame() {
+        return frames.next();
+    }
+
+    /**
+     * Returns the number after the last message that can be read now. Damaged frames at the end of the journal do not count.
+     *
+     * @throws IOException if the disk fails.
+     */
+    public long end() throws IOException {
+        try (MessageSearch search = search()) {
+            return search.endBefore(frames.limit()).number();
+        }
+    }
+
+    /** Returns the reason of the last {@link #DAMAGED}. */
+    public RejectReason damage() {
+        return frames.damage();
+    }
+
+    /** Returns the positions of the journal, in frames. They are valid until {@link #close()}. */
+    public JournalControl control() {
+        return frames.control();
+    }
+
+    FrameCursor frames() {
+        return frames;
+    }
+
+    /** Closes the files. If a handler calls this method, they stay open until it returns. */
+    @Override
+    public void close() {
+        isClosed = true;
+        delivery.stop();
+        if (!isPolling) {
+            frames.close();
+        }
+    }
+}

@@ -1,0 +1,313 @@
+package io.venation.link;
+
+import io.venation.hashing.FrameKernels;
+import io.venation.hashing.Kernels;
+import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalCommit;
+import io.venation.journal.JournalControl;
+import io.venation.journal.JournalDirectory;
+import io.venation.journal.Retention;
+import io.venation.journal.StreamContent;
+import io.venation.message.MessageClaim;
+import io.venation.message.MessageLimits;
+import io.venation.message.MessagePublisher;
+import io.venation.message.internal.MessageEncoder;
+import io.venation.message.internal.MessageLayout;
+import io.venation.message.internal.MessageSender;
+import io.venation.message.internal.SendingThread;
+import io.venation.message.internal.StreamEnd;
+import io.venation.seal.FrameSealer;
+import io.venation.seal.ResultCode;
+import io.venation.store.StoreException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.SystemNanoClock;
+
+/**
+ * Writes messages to the journal of a stream. A {@link LinkSource} in any process sends it to other sites.
+ *
+ * <pre>
+ *   any threads ── offer ──► queue ── writing thread ──► journal ── commit thread ──► fsync
+ * </pre>
+ *
+ * <p>An offer never waits for the disk. Its negative results are:
+ *
+ * <ul>
+ *   <li>{@link ResultCode#BACK_PRESSURED}: the queue is full. Idle and offer again.
+ *   <li>{@link ResultCode#DISK_FULL}, {@link ResultCode#DISK_FAILED}: offer again later. The writer keeps the messages that it has
+ *       accepted, and retries them.
+ *   <li>{@link ResultCode#CLOSED}: open another writer.
+ * </ul>
+ *
+ * <p>A message can have a <i>position</i> in the caller's own input, such as a file offset. Both become durable together. A caller
+ * that continues after {@link #recoveredPosition()} therefore writes each message exactly once.
+ *
+ * <p>Any thread. Allocates nothing for a message. The two threads of the writer sleep while it is idle.
+ */
+public final class LinkMessageWriter implements MessagePublisher, AutoCloseable {
+    /** Means that no message has a position. */
+    public static final long NO_POSITION = MessageLayout.NO_POSITION;
+
+    private static final int QUEUE_LENGTH = 2 << 20;
+    private static final int MARK_COUNT = 4_096;
+    private static final long CLAIM_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long CLAIM_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(100);
+
+    private final Path directory;
+    private final FrameJournal journal;
+    private final int maxLength;
+    private final StreamEnd recovered;
+    private final MessageAcknowledgements acknowledgements;
+    private final JournalCommit commit;
+    private final CommitThread commitThread;
+    private final JournalOutlet outlet;
+    private final SendingThread writingThread = new SendingThread("venation-link-write", this::onError);
+    private final MessageSender sender;
+    /** An unexpected error that has ended one of the threads. */
+    private volatile IOException fatal;
+
+    private boolean isClosed;
+
+    private LinkMessageWriter(
+            final Path directory,
+            final FrameJournal journal,
+            final FrameKernels kernels,
+            final Acknowledgement acknowledgement,
+            final Retention retention,
+            final MessageLimits limits)
+            throws IOException {
+        this.directory = directory;
+        this.journal = journal;
+        maxLength = limits.maxLength();
+        final JournalControl control = journal.control();
+        final MessageMarks marks;
+        try (MessageSearch search = new MessageSearch(directory, control, kernels)) {
+            recovered = search.requireEnd();
+            marks = new MessageMarks(
+                    MARK_COUNT,
+                    search.endBefore(Math.min(journal.next(), LinkWriter.acknowledged(control, acknowledgement))));
+        }
+        LinkWriter.requireSites(control, acknowledgement);
+        acknowledgements = new MessageAcknowledgements(control, acknowledgement, marks);
+        commit = new JournalCommit(journal, retention, SystemNanoClock.INSTANCE);
+        commitThread = new CommitThread(commit, acknowledgements::signal, this::onError);
+        outlet = new JournalOutlet(journal, recovered, marks, () -> {
+            commitThread.wake();
+            if (acknowledgement instanceof Acknowledgement.Written) {
+                acknowledgements.signal();
+            }
+        });
+        sender = writingThread.add(
+                new MessageEncoder(new FrameSealer(kernels, journal.suite(), true), recovered),
+                outlet,
+                new MessageSender.Options(
+                        maxLength, QUEUE_LENGTH, false, SystemNanoClock.INSTANCE, SystemEpochClock.INSTANCE));
+        commitThread.start();
+    }
+
+    /** Calls {@link #open(Path, Acknowledgement, Retention, MessageLimits)} with the limits of the system properties. */
+    public static LinkMessageWriter open(
+            final Path directory, final Acknowledgement acknowledgement, final Retention retention) throws IOException {
+        return open(directory, acknowledgement, retention, MessageLimits.ofProperties());
+    }
+
+    /**
+     * Opens a journal, and creates it if the directory is new or empty.
+     *
+     * @param directory       of the journal.
+     * @param acknowledgement what an acknowledged message survives.
+     * @param retention       what to keep.
+     * @param limits          the longest message. Readers need the same limit.
+     * @return the writer.
+     * @throws IOException if another writer has the journal open, the directory contains a byte stream or other files, the last frame is
+     *                     damaged, or the disk fails.
+     */
+    public static LinkMessageWriter open(
+            final Path directory,
+            final Acknowledgement acknowledgement,
+            final Retention retention,
+            final MessageLimits limits)
+            throws IOException {
+        Objects.requireNonNull(retention, "retention");
+        final FrameKernels kernels = Kernels.select();
+        final FrameJournal journal = LinkWriter.journal(directory, kernels, StreamContent.MESSAGES);
+        try {
+            return new LinkMessageWriter(directory, journal, kernels, acknowledgement, retention, limits);
+        } catch (final IOException | RuntimeException | Error e) {
+            CloseHelper.quietClose(journal);
+            throw e;
+        }
+    }
+
+    /**
+     * Returns the {@link #recoveredPosition()} of the next writer. Like a writer, it first recovers what a killed one has left.
+     *
+     * @param directory of the journal, which need not exist.
+     * @throws IOException if a writer could not open the journal.
+     */
+    public static long lastPosition(final Path directory) throws IOException {
+        if (!JournalDirectory.hasJournal(directory)) {
+            return NO_POSITION;
+        }
+        final FrameKernels kernels = Kernels.select();
+        try (FrameJournal journal = LinkWriter.journal(directory, kernels, StreamContent.MESSAGES);
+                MessageSearch search = new MessageSearch(directory, journal.control(), kernels)) {
+            return search.requireEnd().position();
+        }
+    }
+
+    @Override
+    public long offer(final DirectBuffer buffer, final int offset, final int length) {
+        return sender.offer(buffer, offset, length, NO_POSITION);
+    }
+
+    /** Offers a message with the caller's position, which is ≥ 0 or {@link #NO_POSITION}. The writer does not compare positions. */
+    public long offer(final DirectBuffer buffer, final int offset, final int length, final long position) {
+        return sender.offer(buffer, offset, length, position);
+    }
+
+    @Override
+    public long tryClaim(final int length, final MessageClaim claim) {
+        return sender.tryClaim(length, claim, NO_POSITION);
+    }
+
+    /** Claims space for a message with the caller's position, which is ≥ 0 or {@link #NO_POSITION}. */
+    public long tryClaim(final int length, final MessageClaim claim, final long position) {
+        return sender.tryClaim(length, claim, position);
+    }
+
+    @Override
+    public int maxMessageLength() {
+        return maxLength;
+    }
+
+    /** Returns the last position that was durable in the journal when this writer opened it, or {@link #NO_POSITION}. */
+    public long recoveredPosition() {
+        return recovered.position();
+    }
+
+    /** Returns how many messages the stream had when this writer opened it. This is the number of the writer's first message. */
+    public long recoveredCount() {
+        return recovered.number();
+    }
+
+    /**
+     * Returns whether a message and all earlier ones have the safety that the {@link Acknowledgement} names.
+     *
+     * @param ticket from this writer.
+     * @throws IllegalArgumentException if the ticket is a negative result code.
+     */
+    public boolean isAcknowledged(final long ticket) {
+        return acknowledgements.includes(ticket);
+    }
+
+    /**
+     * Waits until {@link #isAcknowledged} is true.
+     *
+     * @return false if the time is over or the writer is closed. The message can still reach readers, so do not offer it again.
+     * @throws IllegalArgumentException if the ticket is a negative result code.
+     * @throws InterruptedException     if the thread is interrupted.
+     */
+    public boolean awaitAcknowledged(final long ticket, final Duration timeout) throws InterruptedException {
+        return acknowledgements.await(ticket, TimeUnit.NANOSECONDS.convert(timeout));
+    }
+
+    /** Returns the number of the first message of the stream that is not acknowledged. It counts those of earlier writers too. */
+    public long acknowledgedCount() {
+        return acknowledgements.current().count();
+    }
+
+    /** Returns the last position of the acknowledged messages, or {@link #NO_POSITION}. The caller can discard its input up to there. */
+    public long acknowledgedPosition() {
+        return acknowledgements.current().position();
+    }
+
+    /** Returns 0, or {@link ResultCode#DISK_FULL} or {@link ResultCode#DISK_FAILED} while accepted messages cannot be written. */
+    public long diskState() {
+        return outlet.state();
+    }
+
+    /** Returns the error that prevents written messages from becoming durable, or null. The writer repeats an fsync every second. */
+    public IOException failure() {
+        return fatal != null ? fatal : commit.failure();
+    }
+
+    /** Returns the positions of the journal, in frames. They are valid until {@link #close()}. */
+    public JournalControl control() {
+        return journal.control();
+    }
+
+    private void onError(final Throwable error) {
+        fatal = new IOException(directory + ": the writer has stopped after " + error + ". Open it again", error);
+        sender.closeInput();
+        acknowledgements.close();
+    }
+
+    /**
+     * Writes all accepted messages, forces them to disk, and releases the journal. It does not wait for other sites. The
+     * acknowledgements keep their last values.
+     *
+     * @throws IOException if an accepted message is not durable, because the disk is full or fails, or a claim stays open for 5 s.
+     *                     The journal is released in this case too.
+     */
+    @Override
+    public synchronized void close() throws IOException {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        sender.closeInput();
+        writingThread.close();
+        commitThread.close();
+        try (journal) {
+            try {
+                finish();
+            } finally {
+                acknowledgements.close();
+            }
+        }
+    }
+
+    private void finish() throws IOException {
+        final boolean isWritten = writeBacklog();
+        journal.control().requireInPlace();
+        journal.force();
+        if (fatal != null) {
+            throw fatal;
+        }
+        if (!isWritten) {
+            final String remedy = outlet.state() == 0
+                    ? "a claim is still open. Commit or abort each claim"
+                    : outlet.state() == ResultCode.DISK_FULL
+                            ? "the disk is full. Free space"
+                            : "the disk has failed. Repair it";
+            throw new StoreException(
+                    directory,
+                    "the messages from number " + outlet.count() + " on were not written, because " + remedy
+                            + ", and write them again");
+        }
+    }
+
+    private boolean writeBacklog() {
+        outlet.retryNow();
+        long workedNs = System.nanoTime();
+        boolean hasBacklog = sender.hasBacklog();
+        for (; hasBacklog; hasBacklog = sender.hasBacklog()) {
+            if (sender.doWork() > 0) {
+                workedNs = System.nanoTime();
+            } else if (outlet.state() < 0 || System.nanoTime() - workedNs > CLAIM_TIMEOUT_NS) {
+                break;
+            } else {
+                LockSupport.parkNanos(CLAIM_PAUSE_NS);
+            }
+        }
+        return sender.stop() || !hasBacklog; // an offer that is being refused can still appear in the queue
+    }
+}
