@@ -8,6 +8,8 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.ReadableByteChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -68,14 +70,35 @@ public final class Console {
      * @param bytes the bytes to write, to the last one.
      */
     public void write(final byte[] bytes) {
+        write(bytes, bytes.length);
+    }
+
+    /**
+     * Writes the start of an array to standard output.
+     *
+     * @param bytes  contains the bytes to write.
+     * @param length their number.
+     */
+    public void write(final byte[] bytes, final int length) {
         try {
             synchronized (out) {
-                out.write(bytes);
+                out.write(bytes, 0, length);
             }
         } catch (final IOException e) {
             if (SystemError.BROKEN_PIPE.isCauseOf(e)) {
                 throw new BrokenPipe(e);
             }
+            throw new CommandFailure("standard output: " + e.getMessage(), e);
+        }
+    }
+
+    /** Makes standard output durable if it is a regular file. */
+    public void force() {
+        try {
+            if (out instanceof final FileOutputStream file && Files.isRegularFile(Path.of("/dev/stdout"))) {
+                file.getFD().sync();
+            }
+        } catch (final IOException e) {
             throw new CommandFailure("standard output: " + e.getMessage(), e);
         }
     }

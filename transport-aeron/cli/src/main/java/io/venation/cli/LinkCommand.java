@@ -1,5 +1,6 @@
 package io.venation.cli;
 
+import io.venation.cli.internal.command.link.LinkConsumerCommand;
 import io.venation.cli.internal.command.link.LinkProveCommand;
 import io.venation.cli.internal.command.link.LinkReadCommand;
 import io.venation.cli.internal.command.link.LinkSinkCommand;
@@ -15,6 +16,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             LinkWriteCommand.class,
             LinkReadCommand.class,
+            LinkConsumerCommand.class,
             LinkSourceCommand.class,
             LinkSinkCommand.class,
             LinkStatusCommand.class,

@@ -54,10 +54,11 @@ public final class Signals {
     }
 
     /**
-     * Closes an input when a signal arrives, so that a thread that waits for the input continues. Called after
+     * Closes an input when a signal arrives, so that a thread that waits for the input continues. Includes
      * {@link #defer}.
      */
     public static synchronized void closeOnRequest(final Closeable input) {
+        defer();
         current.input = input;
         require();
     }

@@ -30,6 +30,11 @@ public final class Amount {
         return String.format(Locale.ROOT, "%,d %s", count, count == 1 ? "frame" : "frames");
     }
 
+    /** Formats a number of messages: {@code 1 message}, {@code 1,234 messages}. */
+    public static String messages(final long count) {
+        return String.format(Locale.ROOT, "%,d %s", count, count == 1 ? "message" : "messages");
+    }
+
     /** Formats a number of bytes with three digits: {@code 999 bytes}, {@code 1.00 kB}, {@code 12.3 MB}. */
     public static String of(final long bytes) {
         double value = bytes;

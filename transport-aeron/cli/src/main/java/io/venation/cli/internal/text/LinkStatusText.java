@@ -4,6 +4,9 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.JournalGap;
 import io.venation.journal.PeerStatus;
+import io.venation.journal.StreamContent;
+import io.venation.link.ConsumerStatus;
+import io.venation.link.LinkMessageReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -64,6 +67,29 @@ public final class LinkStatusText {
                         .map(gap -> Map.of("first", gap.first(), "next", gap.end()))
                         .toList());
         fields.put("sites", sites);
+        final boolean hasMessages = control.content() == StreamContent.MESSAGES;
+        fields.put("content", hasMessages ? "messages" : "bytes");
+        if (hasMessages) {
+            try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
+                fields.put("first_message", reader.next());
+                fields.put("next_message", reader.end());
+            }
+        }
+        fields.put(
+                "consumers",
+                ConsumerStatus.list(directory, control, System.currentTimeMillis()).stream()
+                        .map(LinkStatusText::consumer)
+                        .toList());
+    }
+
+    private static Map<String, Object> consumer(final ConsumerStatus consumer) {
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("name", consumer.name());
+        fields.put("next", consumer.next());
+        fields.put("lag", consumer.lagCount());
+        fields.put("lag_ms", consumer.lagMs());
+        fields.put("error", consumer.failure().isEmpty() ? null : consumer.failure());
+        return fields;
     }
 
     /** Formats a time with its two largest units at most. */

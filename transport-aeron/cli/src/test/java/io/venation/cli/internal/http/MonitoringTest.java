@@ -103,6 +103,7 @@ final class MonitoringTest {
         run("", "send", file + "", "--to", receiver);
         run("", "snapshot", "sync", served, path("replica"));
         run("order 1\n", "link", "write", path("a"), "--acknowledge", "replicated=1");
+        run("", "link", "read", path("a"), "--consumer", "billing");
         atNode("ledger", "put", "colour", "green");
         scrape("follower", "venation_ledger_waiting_commands 0.0(?s:.*)venation_verified_frames_total [1-9]");
         scrape(

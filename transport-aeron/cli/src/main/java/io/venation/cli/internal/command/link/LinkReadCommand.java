@@ -1,20 +1,21 @@
 package io.venation.cli.internal.command.link;
 
 import io.venation.cli.CommandFailure;
-import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.Signals;
-import io.venation.journal.JournalGap;
+import io.venation.journal.JournalControl;
+import io.venation.journal.StreamContent;
+import io.venation.link.LinkConsumer;
+import io.venation.link.LinkMessageReader;
 import io.venation.link.LinkReader;
+import io.venation.message.MessageLimits;
+import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Base64;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.agrona.DirectBuffer;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -25,11 +26,13 @@ import picocli.CommandLine.Parameters;
         description = "Write the data of a stream to standard output, exactly as it was written at the first site.",
         footer = {
             "",
-            "Each frame is verified. With --json, each line describes one frame and contains its data in Base64.",
+            "Each frame is verified. Messages are printed as lines by default. With --json, each line describes one message or"
+                    + " frame and contains its data in Base64. At its end, the command prints on standard error where to continue.",
             "",
             "Examples:",
             "  venation link read /srv/orders >orders.log",
-            "  venation link read /srv/copy --from 1204118 --follow"
+            "  venation link read /srv/copy --from 1204118 --follow",
+            "  venation link read /srv/copy --follow --consumer billing"
         })
 public final class LinkReadCommand extends StorageCommand {
     private static final long SHORTEST_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(50);
@@ -40,68 +43,141 @@ public final class LinkReadCommand extends StorageCommand {
 
     @Option(
             names = "--from",
-            paramLabel = "SEQUENCE",
-            description = "First frame to read (default: the first that is kept).")
-    private Long from;
+            paramLabel = "NUMBER|TIME",
+            converter = StreamPlace.Converter.class,
+            description = "Where to start: " + StreamPlace.FORMS + " (default: the first that is kept).")
+    private StreamPlace from;
 
     @Option(names = "--follow", description = "Wait for new data until interrupted.")
     private boolean follows;
 
+    @Option(
+            names = "--consumer",
+            paramLabel = "NAME",
+            converter = ConsumerName.class,
+            description =
+                    "Continue where the last reader with this name has stopped. After a crash, some data can repeat.")
+    private String consumerName;
+
+    @Mixin
+    private MessageOptions messages;
+
     @Override
     protected int run() throws IOException {
-        if (from != null && from < 0) {
-            throw new ParameterException(spec().commandLine(), "--from=" + from + ": must be at least 0");
+        if (from != null && consumerName != null) {
+            throw new ParameterException(
+                    spec().commandLine(),
+                    "--from: a consumer has its own position. Move it: " + moveCommand() + "NUMBER");
+        }
+        if (messages.isChosen() && json()) {
+            throw new ParameterException(spec().commandLine(), "--json, --lines and --framed: give only one of them");
         }
         Signals.defer();
-        try (LinkReader reader = new LinkReader(directory, from == null ? 0 : from, kernels())) {
-            if (from == null) {
-                reader.seek(reader.control().first());
+        try (JournalControl control = JournalControl.open(directory);
+                LinkConsumer consumer = consumerName == null ? null : LinkConsumer.open(directory, consumerName)) {
+            if (!control.isContentDecided() && !awaitFirstFrame(control)) {
+                console().error(directory + ": the stream is empty. Continue with the same command");
+                return VenationMain.EXIT_OK;
             }
-            final long end = reader.control().readable();
-            long pauseNs = SHORTEST_PAUSE_NS;
-            while ((follows || reader.next() < end) && !Signals.isRequested()) {
-                final int count = reader.poll(this::print);
-                if (count < 0) {
-                    throw failure(reader, count);
-                }
-                pauseNs = count > 0 ? SHORTEST_PAUSE_NS : Math.min(LONGEST_PAUSE_NS, 2 * pauseNs);
-                if (pauseNs == LONGEST_PAUSE_NS) {
-                    reader.control().requireInPlace();
-                }
-                if (count == 0) {
-                    Signals.pause(pauseNs);
-                }
-            }
+            read(control, consumer);
         }
         return VenationMain.EXIT_OK;
     }
 
-    private void print(final long sequence, final DirectBuffer buffer, final int offset, final int length) {
-        final byte[] payload = new byte[length];
-        buffer.getBytes(offset, payload);
-        if (json()) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("sequence", sequence);
-            fields.put("bytes", length);
-            fields.put("data", Base64.getEncoder().encodeToString(payload));
-            console().line(Json.of(fields));
-        } else {
-            console().write(payload);
+    private void read(final JournalControl control, final LinkConsumer consumer) throws IOException {
+        final long generation = control.generation();
+        try (StreamReading reading = open(control, consumer)) {
+            if (from != null) {
+                reading.seek(from);
+            }
+            reportBeyondEnd(reading);
+            try (ReadProgress progress = new ReadProgress(console(), reading, consumer, consumerName)) {
+                try {
+                    copy(reading, control, progress);
+                } catch (final StoreException e) {
+                    if (control.generation() != generation) {
+                        progress.commit(); // otherwise a restart could continue before the fork, without the error
+                    }
+                    throw e;
+                }
+            }
         }
     }
 
-    private CommandFailure failure(final LinkReader reader, final int code) throws IOException {
-        final long next = reader.next();
-        if (code == LinkReader.DAMAGED) {
-            return new CommandFailure(directory + ": frame " + next + " is damaged: "
-                    + reader.damage().sentence()
-                    + ". A running `venation link source` or `venation link sink` fetches it from the other site. Then"
-                    + " continue with --from " + next);
+    /** The first writer decides between bytes and messages. Returns false if the command ends before that. */
+    private boolean awaitFirstFrame(final JournalControl control) throws IOException {
+        if (from instanceof StreamPlace.End) {
+            from = null;
         }
-        final boolean isInGap = JournalGap.list(directory).stream().anyMatch(gap -> gap.contains(next));
-        final long kept = reader.skip();
-        return new CommandFailure(directory + ": the frames from " + next + " to " + (kept - 1)
-                + (isInGap ? " are missing: the source no longer had them" : " are not in the journal")
-                + ". Continue with --from " + kept);
+        while (!control.isContentDecided()) {
+            control.requireInPlace();
+            if (!follows || !Signals.pause(LONGEST_PAUSE_NS)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private StreamReading open(final JournalControl control, final LinkConsumer consumer) throws IOException {
+        if (control.content() == StreamContent.MESSAGES) {
+            final MessageLimits limits = messages.limits();
+            return new MessageReading(
+                    this,
+                    consumer == null ? LinkMessageReader.open(directory, limits) : consumer.messages(limits),
+                    messages.isFramed());
+        }
+        if (messages.isChosen()) {
+            throw new CommandFailure(
+                    directory + ": contains a byte stream, not messages. Read it without --lines and --framed");
+        }
+        return new ByteReading(
+                this, consumer == null ? new LinkReader(directory, control.first(), kernels()) : consumer.frames());
+    }
+
+    /** This is no failure: a sink can be behind the site at which the position was valid. */
+    private void reportBeyondEnd(final StreamReading reading) throws IOException {
+        final String beyond = reading.beyondEnd();
+        if (beyond != null) {
+            console()
+                    .error(directory + ": " + beyond
+                            + (follows ? ". The command waits" : ". Check the number, or wait with --follow"));
+        }
+    }
+
+    private void copy(final StreamReading reading, final JournalControl control, final ReadProgress progress)
+            throws IOException {
+        final long endFrame = control.readable();
+        long pauseNs = SHORTEST_PAUSE_NS;
+        while ((follows || reading.nextFrame() < endFrame) && !Signals.isRequested()) {
+            final int count = progress.printNext();
+            if (count < 0) {
+                progress.commit();
+                throw failure(reading, count);
+            }
+            pauseNs = count > 0 ? SHORTEST_PAUSE_NS : Math.min(LONGEST_PAUSE_NS, 2 * pauseNs);
+            if (pauseNs == LONGEST_PAUSE_NS) {
+                control.requireInPlace();
+            }
+            if (count == 0 && (!follows || !Signals.pause(pauseNs))) {
+                break;
+            }
+        }
+        progress.finish();
+    }
+
+    private CommandFailure failure(final StreamReading reading, final int code) throws IOException {
+        final long next = reading.next();
+        final StreamReading.Obstacle obstacle = reading.obstacle(directory, code);
+        final String remedy;
+        if (obstacle.next() == next) {
+            remedy = "Then continue with " + (consumerName == null ? "--from " + next : "--consumer " + consumerName);
+        } else {
+            remedy = (consumerName == null ? "Continue with --from " : "Skip them: " + moveCommand()) + obstacle.next();
+        }
+        return new CommandFailure(directory + ": " + obstacle.problem() + ". " + remedy);
+    }
+
+    private String moveCommand() {
+        return "venation link consumer " + directory + " " + consumerName + " --to ";
     }
 }

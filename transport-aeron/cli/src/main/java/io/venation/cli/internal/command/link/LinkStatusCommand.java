@@ -10,6 +10,9 @@ import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalGap;
 import io.venation.journal.PeerStatus;
+import io.venation.journal.StreamContent;
+import io.venation.link.ConsumerStatus;
+import io.venation.link.LinkMessageReader;
 import io.venation.link.LinkMetrics;
 import io.venation.metrics.Samples;
 import java.io.IOException;
@@ -17,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -26,7 +30,7 @@ import picocli.CommandLine.Parameters;
 /** Implements {@code venation link status}, which shows the copies of a stream. It needs no connection. */
 @Command(
         name = "status",
-        description = "Show how far the copies of a stream are.",
+        description = "Show how far the copies and the consumers of a stream are.",
         footer = {
             "",
             "The line of a site shows the round trip, the lost packets, and the rate with the capacity of the line.",
@@ -38,6 +42,7 @@ import picocli.CommandLine.Parameters;
 public final class LinkStatusCommand extends StorageCommand {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final String FORMAT = "%-16s  %-12s  %14s  %-38s  %s";
+    private static final String CONSUMER_FORMAT = "%-30s  %14s  %s";
 
     @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the journal.")
     private Path directory;
@@ -74,6 +79,11 @@ public final class LinkStatusCommand extends StorageCommand {
                         control.written(),
                         control.durable(),
                         refused == 0 ? "" : String.format(Locale.ROOT, ", %,d datagrams refused", refused)));
+        if (control.content() == StreamContent.MESSAGES) {
+            try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
+                console().line(String.format(Locale.ROOT, "first message %,d, next %,d", reader.next(), reader.end()));
+            }
+        }
         for (final JournalGap gap : JournalGap.list(directory)) {
             console().line(LinkStatusText.gapText(gap));
         }
@@ -86,6 +96,24 @@ public final class LinkStatusCommand extends StorageCommand {
                             String.format(Locale.ROOT, "%,d", peer.durable()),
                             behind(control, peer, nowMs),
                             peer.isStreaming() ? line(peer) : failure(peer)));
+        }
+        printConsumers(control, nowMs);
+    }
+
+    private void printConsumers(final JournalControl control, final long nowMs) throws IOException {
+        final List<ConsumerStatus> consumers = ConsumerStatus.list(directory, control, nowMs);
+        if (!consumers.isEmpty()) {
+            console().line(CONSUMER_FORMAT.formatted("consumer", "continues at", "behind"));
+        }
+        for (final ConsumerStatus consumer : consumers) {
+            final long count = consumer.lagCount();
+            final String lag =
+                    (control.content() == StreamContent.MESSAGES ? Amount.messages(count) : Amount.frames(count))
+                            + (count == 0 ? "" : ", " + LinkStatusText.duration(consumer.lagMs()));
+            final String next = consumer.next() < 0 ? "-" : String.format(Locale.ROOT, "%,d", consumer.next());
+            console()
+                    .line(CONSUMER_FORMAT.formatted(
+                            consumer.name(), next, consumer.failure().isEmpty() ? lag : consumer.failure()));
         }
     }
 

@@ -6,51 +6,60 @@ import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.ConfigFile;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.Signals;
-import io.venation.cli.internal.text.Amount;
-import io.venation.cli.internal.text.OsError;
-import io.venation.frame.LatticeFrame;
 import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalControl;
+import io.venation.journal.JournalDirectory;
+import io.venation.journal.StreamContent;
 import io.venation.link.Acknowledgement;
-import io.venation.link.LinkWriter;
-import io.venation.seal.ResultCode;
+import io.venation.link.LinkMessageWriter;
+import io.venation.store.StoreException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import org.agrona.concurrent.AgentRunner;
-import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.SystemEpochClock;
-import org.agrona.concurrent.UnsafeBuffer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** Implements {@code venation link write}, which appends standard input to a stream. */
 @Command(
         name = "write",
         description =
-                "Append standard input to a stream. Data is sent as it comes, so a line need not fill a frame. The"
-                        + " command ends when all data is acknowledged.",
+                "Append standard input to a stream: as messages with --lines or --framed, or else as bytes. Data is sent"
+                        + " as it comes. The command ends when all data is acknowledged.",
         footer = {
             "",
             "Examples:",
             "  venation link write /srv/orders --keep 7d",
+            "  cat batch.csv | venation link write /srv/rows --lines",
             "  cat batch.csv | venation link write /srv/orders --acknowledge replicated=1"
         })
 public final class LinkWriteCommand extends StorageCommand {
-    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(200);
-
     @Parameters(
             index = "0",
             paramLabel = "DIR",
             description = "Directory of the journal. A new or empty one becomes a journal.")
     private Path directory;
+
+    @Mixin
+    private MessageOptions messages;
+
+    @Option(
+            names = "--positions",
+            description =
+                    "Each message has a rising position: a number and a tab, space or colon before the line, or 8"
+                            + " bytes after the length. Messages up to the last position of the journal are skipped, so a replay writes each once.")
+    private boolean hasPositions;
+
+    @Option(names = "--last-position", description = "Only print the last durable position, or -1 if there is none.")
+    private boolean printsLastPosition;
+
+    @Option(
+            names = "--print-acknowledged",
+            description = "Print the count and the last position of the acknowledged messages as they advance.")
+    private boolean printsAcknowledged;
 
     @Option(
             names = "--acknowledge",
@@ -75,96 +84,53 @@ public final class LinkWriteCommand extends StorageCommand {
     @Mixin
     private ConfigFile config;
 
-    private long byteCount;
-    private long frameCount;
-    private long next;
-
     @Override
     protected int run() throws IOException {
+        final boolean hasMessages = messages.isChosen() || printsLastPosition;
+        if (!hasMessages && (hasPositions || printsAcknowledged)) {
+            throw new ParameterException(
+                    spec().commandLine(),
+                    (hasPositions ? "--positions" : "--print-acknowledged") + ": needs --lines or --framed");
+        }
         Signals.defer();
+        requireContent(hasMessages);
         if (takesOver) {
             FrameJournal.takeOver(directory, kernels(), SystemEpochClock.INSTANCE);
         }
-        try (LinkWriter writer = LinkWriter.open(directory, kernels(), acknowledgement, keep.retention());
-                AgentRunner commit =
-                        new AgentRunner(new SleepingIdleStrategy(POLL_NS), error -> {}, null, writer.commit())) {
-            AgentRunner.startOnThread(commit, Thread.ofPlatform().daemon().factory());
-            copy(writer);
-            awaitAcknowledged(writer);
-            writer.control().requireInPlace();
-            next = writer.control().written(); // also without input
-        }
-        if (json()) {
-            final Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("frames", frameCount);
-            fields.put("bytes", byteCount);
-            fields.put("next", next);
-            console().line(Json.of(fields));
+        if (printsLastPosition) {
+            printLastPosition();
+        } else if (hasMessages) {
+            try (LinkMessageWriter writer =
+                    LinkMessageWriter.open(directory, acknowledgement, keep.retention(), messages.limits())) {
+                final MessageInput input =
+                        new MessageInput(console().in(), messages.isFramed(), hasPositions, writer.maxMessageLength());
+                new MessageWriting(this, directory, writer, input).run(printsAcknowledged);
+            }
         } else {
-            console()
-                    .line(String.format(
-                            Locale.ROOT,
-                            "%s in %s written, the next has sequence %d",
-                            Amount.of(byteCount),
-                            Amount.frames(frameCount),
-                            next));
+            new ByteWriting(this, directory, acknowledgement).run(keep.retention());
         }
         return VenationMain.EXIT_OK;
     }
 
-    /** Offers each read as a frame. A signal ends the input. */
-    private void copy(final LinkWriter writer) throws IOException {
-        final ByteBuffer bytes = ByteBuffer.allocateDirect(LatticeFrame.LENGTH);
-        final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
-        Signals.closeOnRequest(console().in());
-        try {
-            while (console().in().read(bytes.clear()) >= 0) {
-                if (bytes.position() > 0) {
-                    offer(writer, buffer, bytes.position());
-                }
+    /** The writers check this too, but only after a take-over, and without the names of the options. */
+    private void requireContent(final boolean hasMessages) throws IOException {
+        if (!JournalDirectory.hasJournal(directory)) {
+            return;
+        }
+        try (JournalControl control = JournalControl.open(directory)) {
+            if (control.isContentDecided() && hasMessages != (control.content() == StreamContent.MESSAGES)) {
+                throw new CommandFailure(directory
+                        + (hasMessages
+                                ? ": contains a byte stream, not messages. Write without --lines and --framed, or to a new directory"
+                                : ": contains messages, not a byte stream. Add --lines or --framed"));
             }
-        } catch (final ClosedChannelException e) {
-            // interrupted
+        } catch (final StoreException e) {
+            // the writer repairs a damaged control file
         }
     }
 
-    private void offer(final LinkWriter writer, final UnsafeBuffer buffer, final int length) throws IOException {
-        long sequence = writer.offer(buffer, 0, length);
-        if (sequence < 0 || writer.commit().failure() != null) {
-            writer.control().requireInPlace();
-        }
-        if (sequence < 0) {
-            console()
-                    .error(directory
-                            + (sequence == ResultCode.DISK_FULL
-                                    ? ": the disk is full. The command continues when there is space"
-                                    : ": the disk has failed. The command tries again"));
-            while (sequence < 0) {
-                writer.control().requireInPlace();
-                if (!Signals.pause(RETRY_NS)) {
-                    throw new CommandFailure("interrupted: the last " + length + " bytes were not written");
-                }
-                sequence = writer.offer(buffer, 0, length);
-            }
-        }
-        next = sequence + 1;
-        frameCount++;
-        byteCount += length;
-    }
-
-    private void awaitAcknowledged(final LinkWriter writer) {
-        while (writer.acknowledged() < next) {
-            if (writer.commit().failure() != null) {
-                throw new CommandFailure(directory + ": the disk has failed: "
-                        + OsError.of(writer.commit().failure()));
-            }
-            if (!Signals.pause(POLL_NS)) {
-                if (acknowledgement instanceof Acknowledgement.Replicated) {
-                    throw new CommandFailure("interrupted: the frames from " + writer.acknowledged() + " to "
-                            + (next - 1) + " are written, but not replicated yet");
-                }
-                return; // closing the writer forces the rest
-            }
-        }
+    private void printLastPosition() throws IOException {
+        final long position = LinkMessageWriter.lastPosition(directory);
+        console().line(json() ? Json.of(Map.of("position", position)) : Long.toString(position));
     }
 }

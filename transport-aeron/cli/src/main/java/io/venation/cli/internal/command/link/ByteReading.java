@@ -1,0 +1,89 @@
+package io.venation.cli.internal.command.link;
+
+import io.venation.cli.CommandFailure;
+import io.venation.cli.Json;
+import io.venation.cli.internal.option.StorageCommand;
+import io.venation.link.LinkReader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.agrona.DirectBuffer;
+
+/** Prints a byte stream, unchanged or as JSON. */
+final class ByteReading implements StreamReading {
+    private final StorageCommand command;
+    private final LinkReader reader;
+
+    ByteReading(final StorageCommand command, final LinkReader reader) {
+        this.command = command;
+        this.reader = reader;
+    }
+
+    @Override
+    public String unit() {
+        return "frame";
+    }
+
+    @Override
+    public void seek(final StreamPlace place) {
+        reader.seek(
+                switch (place) {
+                    case StreamPlace.Numbered(final long number) -> number;
+                    case StreamPlace.First _ -> reader.control().first();
+                    case StreamPlace.End _ -> end();
+                    case StreamPlace.Timed _ ->
+                        throw new CommandFailure("a byte stream has no times. Give the sequence of a frame");
+                });
+    }
+
+    @Override
+    public int print() throws IOException {
+        return reader.poll(this::onFrame);
+    }
+
+    private void onFrame(final long sequence, final DirectBuffer buffer, final int offset, final int length) {
+        final byte[] payload = new byte[length];
+        buffer.getBytes(offset, payload);
+        if (command.json()) {
+            final Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("sequence", sequence);
+            fields.put("bytes", length);
+            fields.put("data", Base64.getEncoder().encodeToString(payload));
+            command.console().line(Json.of(fields));
+        } else {
+            command.console().write(payload);
+        }
+    }
+
+    @Override
+    public Obstacle obstacle(final Path directory, final int code) throws IOException {
+        final long next = next();
+        if (code == LinkReader.DAMAGED) {
+            return new Obstacle(Obstacle.damage(next, reader.damage()), next);
+        }
+        final long kept = reader.skip();
+        return new Obstacle("the frames from " + next + " to " + (kept - 1) + Obstacle.absence(directory, next), kept);
+    }
+
+    @Override
+    public long next() {
+        return reader.next();
+    }
+
+    @Override
+    public long nextFrame() {
+        return reader.next();
+    }
+
+    @Override
+    public long end() {
+        return reader.control().readable();
+    }
+
+    @Override
+    public void close() {
+        reader.close();
+    }
+}

@@ -1,0 +1,137 @@
+package io.venation.cli.internal.command.link;
+
+import io.venation.cli.CommandFailure;
+import io.venation.cli.Json;
+import io.venation.cli.internal.option.StorageCommand;
+import io.venation.link.LinkMessageReader;
+import io.venation.message.ControlledMessageHandler;
+import io.venation.message.MessageHeader;
+import io.venation.seal.RejectReason;
+import java.io.IOException;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+
+/** Prints messages as lines, with their lengths, or as JSON. The messages of one poll share one write. */
+final class MessageReading implements StreamReading {
+    private static final int BATCH_LENGTH = 60 << 10;
+
+    private final StorageCommand command;
+    private final LinkMessageReader reader;
+    private final boolean isFramed;
+    private final ControlledMessageHandler handler = this::onMessage;
+    private final ExpandableArrayBuffer output = new ExpandableArrayBuffer(2 * BATCH_LENGTH);
+    private int outputLength;
+
+    MessageReading(final StorageCommand command, final LinkMessageReader reader, final boolean isFramed) {
+        this.command = command;
+        this.reader = reader;
+        this.isFramed = isFramed;
+    }
+
+    @Override
+    public String unit() {
+        return "message";
+    }
+
+    @Override
+    public void seek(final StreamPlace place) throws IOException {
+        switch (place) {
+            case StreamPlace.Numbered(final long number) -> reader.seek(number);
+            case StreamPlace.First _ -> reader.seekToTime(0);
+            case StreamPlace.End _ -> reader.seek(end());
+            case StreamPlace.Timed(final long timeMs) -> {
+                reader.seekToTime(timeMs);
+                if (timeMs > System.currentTimeMillis() && next() >= end()) {
+                    throw new CommandFailure(
+                            Instant.ofEpochMilli(timeMs) + " is in the future. Give an earlier time, or `end`");
+                }
+            }
+        }
+    }
+
+    @Override
+    public int print() throws IOException {
+        outputLength = 0;
+        try {
+            return reader.controlledPoll(handler, Integer.MAX_VALUE);
+        } finally {
+            command.console().write(output.byteArray(), outputLength);
+        }
+    }
+
+    private ControlledMessageHandler.Action onMessage(
+            final DirectBuffer buffer, final int offset, final int length, final MessageHeader header) {
+        if (command.json()) {
+            final byte[] message = new byte[length];
+            buffer.getBytes(offset, message);
+            final Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("number", header.number());
+            fields.put("time_ms", header.timeMs());
+            fields.put("sequence", header.receipt().sequence());
+            fields.put("bytes", length);
+            fields.put("data", Base64.getEncoder().encodeToString(message));
+            outputLength += output.putStringWithoutLengthAscii(outputLength, Json.of(fields) + '\n');
+        } else if (isFramed) {
+            output.putInt(outputLength, length, ByteOrder.BIG_ENDIAN);
+            output.putBytes(outputLength + Integer.BYTES, buffer, offset, length);
+            outputLength += Integer.BYTES + length;
+        } else {
+            output.putBytes(outputLength, buffer, offset, length);
+            output.putByte(outputLength + length, (byte) '\n');
+            outputLength += length + 1;
+        }
+        return outputLength < BATCH_LENGTH
+                ? ControlledMessageHandler.Action.CONTINUE
+                : ControlledMessageHandler.Action.BREAK;
+    }
+
+    @Override
+    public Obstacle obstacle(final Path directory, final int code) throws IOException {
+        final long next = next();
+        if (code == LinkMessageReader.TOO_LONG) {
+            return new Obstacle(
+                    "message " + next + " is longer than this reader's limit. Give the writer's --max-length", next);
+        }
+        final long frame = nextFrame();
+        final RejectReason damage = reader.damage();
+        final long kept = reader.skip();
+        if (code == LinkMessageReader.DAMAGED) {
+            return new Obstacle(
+                    Obstacle.damage(frame, damage) + (kept > next ? " (the next intact message is " + kept + ")" : ""),
+                    next);
+        }
+        final String absence = Obstacle.absence(directory, frame);
+        return new Obstacle(
+                "the messages from " + next
+                        + (kept > next
+                                ? " to " + (kept - 1) + absence
+                                : " on" + absence + ". Wait for a later message"),
+                kept);
+    }
+
+    @Override
+    public long next() {
+        return reader.next();
+    }
+
+    @Override
+    public long nextFrame() {
+        return reader.nextFrame();
+    }
+
+    @Override
+    public long end() throws IOException {
+        return reader.end();
+    }
+
+    @Override
+    public void close() {
+        reader.close();
+    }
+}
