@@ -54,6 +54,10 @@ final class NumberedFrames {
         return FrameJournal.open(directory, kernels, SystemEpochClock.INSTANCE, isCopy, files);
     }
 
+    FrameJournal open(final Path directory, final boolean isCopy) throws IOException {
+        return FrameJournal.open(directory, kernels, SystemEpochClock.INSTANCE, isCopy);
+    }
+
     /** Returns the bytes of a full segment of these frames. */
     static long segmentLength(final SegmentFormat format) {
         final long frameLength =

@@ -76,7 +76,9 @@ public final class PowerLoss extends StoreFiles {
     }
 
     private Stream<Path> list() throws IOException {
-        return Files.list(directory).filter(path -> !path.endsWith(StoreLock.NAME) && !path.endsWith(ReaderLocks.NAME));
+        return Files.list(directory)
+                .filter(Files::isRegularFile)
+                .filter(path -> !path.endsWith(StoreLock.NAME) && !path.endsWith(ReaderLocks.NAME));
     }
 
     private static Object file(final Path path) throws IOException {

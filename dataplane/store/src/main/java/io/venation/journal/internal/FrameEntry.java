@@ -102,9 +102,10 @@ public final class FrameEntry {
         return crc.getValue();
     }
 
-    /** Returns whether the entry contains only zeroes, as it does before its frame is written. */
+    /** Returns whether the entry has zeroes for a digest, as it has before its frame is written. No flipped bit changes this. */
     public boolean isBlank() {
-        return OffHeap.isZero(address, LENGTH);
+        final int length = ReceiptLayout.DIGEST_LENGTH;
+        return (OffHeap.isZero(address, length) || OffHeap.isZero(address + DIGEST_OFFSET, length)) && !isIntact();
     }
 
     /** Returns whether offset and length are undamaged. */

@@ -1,0 +1,284 @@
+package io.venation.journal;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.venation.frame.SealedFrameLayout;
+import io.venation.journal.MixedMessages.Message;
+import io.venation.seal.ResultCode;
+import io.venation.store.PowerLoss;
+import io.venation.store.SmallDisk;
+import io.venation.store.StoreException;
+import io.venation.store.StoreFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import org.agrona.concurrent.SystemEpochClock;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Rewinds a journal of 27 frames, in segments of 8. */
+@ParameterizedClass
+@EnumSource(
+        names = {"PADDED_BYTES", "PACKED_BYTES"},
+        value = SegmentFormat.class)
+final class JournalRewindTest {
+    private static final int END = 27;
+    private static final int FORK = 11;
+    private static final long SEED = Long.getLong("venation.store.seed", 12_288);
+
+    @Parameter
+    private SegmentFormat format;
+
+    @TempDir
+    private Path folder;
+
+    private final NumberedFrames frames = new NumberedFrames();
+
+    private Path create(final String name) throws IOException {
+        final Path directory = folder.resolve(name);
+        try (FrameJournal journal =
+                frames.create(directory, NumberedFrames.header(), format, false, StoreFiles.PLAIN)) {
+            frames.append(journal, END);
+            journal.control().peer("behind").durable(FORK, 1);
+            journal.control().peer("ahead").durable(FORK + 1, 1);
+        }
+        Files.write(SegmentFiles.headsPath(directory, 8), signatures(8, 3, 4));
+        Files.write(SegmentFiles.headsPath(directory, 16), signatures(1));
+        return directory;
+    }
+
+    /** Returns signed heads that contain only their numbers of frames. */
+    private static byte[] signatures(final int... sizes) {
+        final byte[] bytes = new byte[208 * sizes.length];
+        for (int i = 0; i < sizes.length; i++) {
+            bytes[208 * i + 12] = (byte) sizes[i];
+        }
+        return bytes;
+    }
+
+    private TakeOver takeOver(final Path directory, final long sequence) throws IOException {
+        try (JournalControl control = JournalControl.open(directory);
+                JournalReader reader = new JournalReader(directory, control, frames.kernels)) {
+            return new TakeOver(new UUID(7, sequence), sequence, reader.chainHead(sequence));
+        }
+    }
+
+    /** Checks that a journal is either unchanged or rewound, and rewinds it in the first case. Returns whether it was rewound. */
+    private boolean recover(final Path directory, final TakeOver takeOver) throws IOException {
+        final boolean wasRewound;
+        try (FrameJournal journal = frames.open(directory, true)) {
+            wasRewound = !journal.canRewind(takeOver);
+            assertFalse(Files.exists(SavedTail.pendingPath(directory, 1)), directory.toString());
+            if (!wasRewound) {
+                frames.check(directory, 0, END);
+                assertFalse(journal.control().isCopy());
+                journal.rewind(FORK, takeOver);
+            }
+            assertEquals(1, journal.control().generation());
+            assertTrue(journal.control().isCopy());
+            assertEquals(FORK, journal.control().replicated(1));
+            assertEquals(FORK + 1, frames.append(journal, 1), directory.toString());
+        }
+        final JournalFork fork = new JournalFork(1, FORK, -1, takeOver.id());
+        assertEquals(List.of(fork), JournalFork.list(directory));
+        assertEquals(List.of(takeOver), TakeOver.list(directory));
+        frames.check(directory, 0, FORK + 1);
+        frames.check(fork.tail(directory), FORK, END);
+        assertArrayEquals(signatures(3), Files.readAllBytes(SegmentFiles.headsPath(directory, 8)));
+        assertFalse(Files.exists(SegmentFiles.headsPath(directory, 16)));
+        assertArrayEquals(signatures(8, 3, 4), Files.readAllBytes(SegmentFiles.headsPath(fork.tail(directory), 8)));
+        assertArrayEquals(signatures(1), Files.readAllBytes(SegmentFiles.headsPath(fork.tail(directory), 16)));
+        return wasRewound;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 8, FORK, END - 1})
+    void shouldRewindOnceWhileAReaderHasTheOldFilesOpen(final int sequence) throws IOException {
+        final Path directory = create("journal");
+        final TakeOver takeOver = takeOver(directory, sequence);
+        try (JournalControl control = JournalControl.open(directory);
+                JournalReader reader = new JournalReader(directory, control, frames.kernels);
+                FrameJournal journal = frames.open(directory, true)) {
+            assertEquals(journal.chainHead(), reader.chainHead(END));
+            final JournalFork fork = journal.rewind(sequence, takeOver);
+            assertEquals(takeOver.chainHead(), journal.chainHead());
+            journal.append(frames.seal(sequence, 30 - sequence, 77), SealedFrameLayout.LENGTH, 30 - sequence);
+            assertEquals(journal.chainHead(), reader.chainHead(30));
+            assertEquals(1, control.generation());
+            assertThrows(StoreException.class, () -> journal.rewind(sequence, takeOver));
+            frames.check(fork.tail(directory), sequence, END);
+        }
+        Files.delete(directory.resolve(JournalControl.NAME));
+        try (FrameJournal journal = frames.open(directory, true)) {
+            assertEquals(1, journal.control().generation());
+        }
+        frames.check(directory, 0, 30);
+    }
+
+    @Test
+    void shouldRefuseAnotherHistoryAndFramesThatItLacks() throws IOException {
+        final Path directory = create("journal");
+        final TakeOver takeOver = takeOver(directory, FORK);
+        try (FrameJournal journal = frames.open(directory, true)) {
+            assertThrows(
+                    StoreException.class,
+                    () -> journal.rewind(FORK, new TakeOver(takeOver.id(), 9, takeOver.chainHead())));
+            assertThrows(StoreException.class, () -> journal.rewind(END, takeOver));
+            assertThrows(StoreException.class, () -> journal.rewind(-1, takeOver));
+        }
+        assertFalse(recover(directory, takeOver));
+    }
+
+    @Test
+    void shouldRecordRepeatedFailovers() throws IOException {
+        final Path directory = create("journal");
+        try (FrameJournal journal = frames.open(directory, true)) {
+            assertFalse(journal.addTakeOver(takeOver(directory, END)), "no frame of its writer is here");
+            assertTrue(journal.addTakeOver(takeOver(directory, 2)));
+            assertTrue(journal.addTakeOver(takeOver(directory, 2)));
+            assertEquals(1, journal.control().takeOverChanges());
+            assertFalse(journal.canRewind(takeOver(directory, 2)));
+            journal.rewind(20, takeOver(directory, 20));
+        }
+        final PowerLoss files = new PowerLoss(directory);
+        FrameJournal.takeOver(directory, frames.kernels, SystemEpochClock.INSTANCE, files);
+        final Path left = folder.resolve("left");
+        files.leave(left, new SplittableRandom(SEED));
+        final TakeOver own = TakeOver.list(left).get(2);
+        try (FrameJournal journal = frames.open(left, false)) {
+            assertEquals(new TakeOver(own.id(), 20, journal.chainHead()), own);
+            journal.rewind(5, takeOver(left, 5));
+            frames.append(journal, 9);
+            journal.rewind(9, takeOver(left, 9));
+            assertFalse(journal.canRewind(own));
+        }
+        assertEquals(
+                List.of(2L, 5L, 9L),
+                TakeOver.list(left).stream().map(TakeOver::sequence).toList());
+        assertEquals(5, JournalFork.since(left, 0).sequence());
+        assertEquals(9, JournalFork.since(left, 2).sequence());
+        assertNull(JournalFork.since(left, 3));
+    }
+
+    @Test
+    void shouldReadTheHistoryUnlessBothHalvesAreDamaged() throws IOException {
+        final Path directory = create("journal");
+        final TakeOver takeOver = takeOver(directory, FORK);
+        recover(directory, takeOver);
+        final Path history = directory.resolve(JournalHistory.NAME);
+        final byte[] bytes = Files.readAllBytes(history);
+        for (int i = 0; i < bytes.length; i++) {
+            bytes[i] ^= 1;
+            Files.write(history, bytes, StandardOpenOption.WRITE);
+            assertEquals(List.of(takeOver), TakeOver.list(directory));
+            bytes[i] ^= 1;
+        }
+        Files.write(history, new byte[bytes.length]);
+        assertThrows(StoreException.class, () -> frames.open(directory, true));
+        Files.delete(history);
+        try (FrameJournal journal = frames.open(directory, true)) {
+            assertEquals(2, journal.rewind(FORK, takeOver).generation());
+        }
+        frames.check(SavedTail.path(directory, 1), FORK, END);
+    }
+
+    /** The message 6 has the frames 6 to 10. */
+    @Test
+    void shouldSaveAllOfAMessageThatStraddlesTheFork() throws IOException {
+        final MixedMessages messages = new MixedMessages(frames.kernels);
+        try (FrameJournal journal = frames.create(folder, NumberedFrames.header(), format, false, StoreFiles.PLAIN)) {
+            journal.declare(StreamContent.MESSAGES);
+            final List<Message> kept = messages.append(folder, journal, 1, 2, 3, 4, 5, 6);
+            final List<Message> removed = messages.append(folder, journal, 55_000, 8);
+            final JournalFork fork = journal.rewind(9, takeOver(folder, 9));
+            assertEquals(6, fork.messageNumber());
+            assertEquals(removed, messages.read(fork.tail(folder)));
+            kept.addAll(messages.append(folder, journal, 30_000));
+            assertEquals(kept, messages.read(folder));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldSurviveAKillAndALossOfPowerAtEachStep() throws IOException {
+        final Path directory = create("journal");
+        final TakeOver takeOver = takeOver(directory, FORK);
+        final RewindCrashes crashes = new RewindCrashes(directory, SEED);
+        try (FrameJournal journal =
+                FrameJournal.open(directory, frames.kernels, SystemEpochClock.INSTANCE, true, crashes)) {
+            journal.rewind(FORK, takeOver);
+        }
+        final Set<Boolean> outcomes = new HashSet<>();
+        for (final Path left : crashes.directories()) {
+            outcomes.add(recover(left, takeOver));
+        }
+        assertEquals(Set.of(false, true), outcomes);
+        assertTrue(recover(crashes.losePower(), takeOver));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldSurviveAFailedForceAtEachStep() throws IOException {
+        boolean isDone = false;
+        for (int step = 0; !isDone; step++) {
+            final Path directory = create("step " + step);
+            final TakeOver takeOver = takeOver(directory, FORK);
+            final PowerLoss files = new PowerLoss(directory);
+            try (FrameJournal journal =
+                    FrameJournal.open(directory, frames.kernels, SystemEpochClock.INSTANCE, true, files)) {
+                files.failAt(step);
+                try {
+                    journal.rewind(FORK, takeOver);
+                    isDone = true;
+                } catch (final IOException e) {
+                    assertEquals(ResultCode.DISK_FAILED, frames.append(journal, 1));
+                }
+            }
+            recover(directory, takeOver);
+        }
+    }
+
+    /** The disk gets one more page for each attempt. */
+    @Test
+    void shouldChangeNothingUntilTheDiskHasSpace() throws IOException {
+        final SmallDisk disk = SmallDisk.mount(folder.resolve("disk"), "3m");
+        assumeTrue(disk != null, "skipped: this user cannot mount a small disk");
+        try (disk) {
+            final Path directory = create("disk/journal");
+            final TakeOver takeOver = takeOver(directory, FORK);
+            try (FrameJournal journal = frames.open(directory, true);
+                    FileChannel filler = FileChannel.open(disk.fill(), StandardOpenOption.WRITE)) {
+                assertThrows(StoreException.class, () -> journal.rewind(FORK, takeOver));
+                while (journal.canRewind(takeOver)) {
+                    filler.truncate(filler.size() - SegmentHeader.PAGE_LENGTH);
+                    try {
+                        journal.rewind(FORK, takeOver);
+                    } catch (final StoreException e) {
+                        assertTrue(e.getMessage().contains("Free some space"), e.getMessage());
+                        assertEquals(END, journal.next());
+                    }
+                }
+            }
+            assertTrue(recover(directory, takeOver));
+        }
+    }
+}
