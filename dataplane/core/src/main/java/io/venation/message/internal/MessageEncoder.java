@@ -110,6 +110,10 @@ public final class MessageEncoder {
         frames.putLong(frame + MessageLayout.POSITION_OFFSET, position, LITTLE_ENDIAN);
     }
 
+    boolean isEmpty() {
+        return frameCount == 0;
+    }
+
     /** Seals the batch, and returns the number of its frames. They are valid until the next {@link #add}. */
     public int seal(final long nowMs) {
         final int count = frameCount;

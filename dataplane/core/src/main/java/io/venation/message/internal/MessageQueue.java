@@ -1,12 +1,11 @@
 package io.venation.message.internal;
 
+import io.venation.frame.LatticeFrame;
+import io.venation.frame.OffHeap;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
-import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.ControlledMessageHandler;
-import org.agrona.concurrent.ControlledMessageHandler.Action;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RecordDescriptor;
@@ -35,8 +34,6 @@ final class MessageQueue {
     private final UnsafeBuffer[] sides = {new UnsafeBuffer(0, 0), new UnsafeBuffer(0, 0)};
     private final AtomicIntegerArray sideUsers = new AtomicIntegerArray(sides.length);
     private final MessageEncoder encoder;
-    private final ControlledMessageHandler onRecord = this::onRecord;
-    private boolean isBatchFull;
 
     MessageQueue(final int capacity, final MessageEncoder encoder) {
         this.encoder = encoder;
@@ -111,35 +108,65 @@ final class MessageQueue {
         ring.abort(index);
     }
 
+    /** Returns the position up to which the ring is read. */
+    long head() {
+        return ring.consumerPosition();
+    }
+
     /** Returns whether the queue has neither messages nor open claims. */
     boolean isEmpty() {
-        return ring.size() == 0;
+        return ring.consumerPosition() == ring.producerPosition();
     }
 
     /** Moves messages to the encoder until its batch is full. Returns a ticket up to which all messages are packed. One thread at a time. */
     long drain() {
-        isBatchFull = false;
-        ring.controlledRead(onRecord);
-        if (!isBatchFull && (ring.consumerPosition() & (ring.capacity() - 1)) == 0) {
-            ring.controlledRead(onRecord); // a read stops at the end of the buffer
-        }
-        return ring.consumerPosition();
+        final long start = ring.consumerPosition();
+        final long head = read(start);
+        return head > start && (head & (ring.capacity() - 1)) == 0 ? read(head) : head;
     }
 
-    private Action onRecord(final int type, final MutableDirectBuffer buffer, final int index, final int length) {
-        final long position = buffer.getLong(index);
-        if (type == IN_RING) {
-            if (encoder.add(buffer, index + MESSAGE_OFFSET, length - MESSAGE_OFFSET, position)) {
-                return Action.CONTINUE;
+    /**
+     * Reads up to the end of the buffer, and returns the new head. It uses Agrona's record layout directly, because Agrona's reader clears
+     * the records byte by byte, which takes longer than packing them.
+     */
+    private long read(final long head) {
+        final UnsafeBuffer records = this.records;
+        final int capacity = ring.capacity();
+        final int first = (int) head & (capacity - 1);
+        int end = first;
+        while (end < capacity) {
+            final int length =
+                    records.getIntAcquire(RecordDescriptor.lengthOffset(end)); // released by commit and abort
+            if (length <= 0 || !pack(end, length)) {
+                break;
             }
-        } else {
-            final int side = buffer.getInt(index + SIDE_OFFSET);
-            if (encoder.add(sides[side], 0, buffer.getInt(index + LENGTH_OFFSET), position)) {
-                sideUsers.set(side, 0);
-                return Action.CONTINUE;
-            }
+            end += BitUtil.align(length, RecordDescriptor.ALIGNMENT);
         }
-        isBatchFull = true;
-        return Action.ABORT;
+        for (int offset = first; offset < end; offset += LatticeFrame.LENGTH) {
+            OffHeap.zero(records.addressOffset() + offset, Math.min(LatticeFrame.LENGTH, end - offset));
+        }
+        final long newHead = head + end - first;
+        records.putLongRelease(capacity + RingBufferDescriptor.HEAD_POSITION_OFFSET, newHead); // acquired by claim
+        return newHead;
+    }
+
+    /** Returns false if the batch is full. */
+    private boolean pack(final int record, final int recordLength) {
+        final int type = records.getInt(RecordDescriptor.typeOffset(record));
+        final int index = RecordDescriptor.encodedMsgOffset(record);
+        if (type == IN_RING) {
+            final int length = recordLength - RecordDescriptor.HEADER_LENGTH - MESSAGE_OFFSET;
+            return encoder.add(records, index + MESSAGE_OFFSET, length, records.getLong(index));
+        }
+        return type != ASIDE || packAside(index);
+    }
+
+    private boolean packAside(final int index) {
+        final int side = records.getInt(index + SIDE_OFFSET);
+        if (!encoder.add(sides[side], 0, records.getInt(index + LENGTH_OFFSET), records.getLong(index))) {
+            return false;
+        }
+        sideUsers.set(side, 0);
+        return true;
     }
 }

@@ -4,6 +4,7 @@ import io.venation.message.MessageClaim;
 import io.venation.seal.ResultCode;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
@@ -16,9 +17,11 @@ import org.agrona.concurrent.NanoClock;
  *
  * <ul>
  *   <li>The offering thread sends a lone message itself, which saves the hand-over to another thread. A message is lone if the stream
- *       has been idle for half as long as its last batch took. The offering thread also sends if the queue is full.
+ *       has been idle for half as long as its last batch took. The offering thread also sends if the batch or the queue is full.
  *   <li>Otherwise the sender becomes <i>scheduled</i>, and an agent calls {@link #doWork} until the queue is empty.
  * </ul>
+ *
+ * <p>If the queue is empty and no other thread is sending, an offer packs its message directly, which saves a copy.
  *
  * <p>No message is forgotten: an offer reads {@code isScheduled} after its claim, and {@link #doWork} looks for claims after it has
  * cleared that flag. The same order holds for {@code isClosed}.
@@ -46,6 +49,13 @@ public final class MessageSender {
     private final Runnable wakeAgent;
     private final MessageClaim.Owner claims = this::end;
     private final AtomicBoolean isSending = new AtomicBoolean();
+    /**
+     * Messages that have bypassed the queue. A ticket is this count plus a position in the queue. A claim can miss one concurrent
+     * increment, which is less than the distance between positions.
+     */
+    private final AtomicLong directCount = new AtomicLong();
+
+    private volatile boolean isStalled;
     private volatile boolean isScheduled;
     private volatile boolean isClosed;
     /** A message before this time belongs to a burst. */
@@ -73,11 +83,45 @@ public final class MessageSender {
     public long offer(final DirectBuffer buffer, final int offset, final int length, final long position) {
         check(length, position);
         Objects.checkFromIndexSize(offset, length, buffer.capacity());
+        if (length <= MessageLayout.WHOLE_LIMIT && queue.isEmpty() && outlet.state() == 0) {
+            long ticket = packDirectly(buffer, offset, length, position);
+            if (ticket == 0 && options.sendsInOffer() && doWork() > 0) {
+                ticket = packDirectly(buffer, offset, length, position);
+            }
+            if (ticket > 0) {
+                dispatch();
+                return ticket;
+            }
+        }
+        return enqueue(buffer, offset, length, position);
+    }
+
+    /** Returns a ticket, or 0 if the message must take the queue. */
+    private long packDirectly(final DirectBuffer buffer, final int offset, final int length, final long position) {
+        if (!tryLock()) {
+            return 0;
+        }
+        try {
+            if (isClosed
+                    || sentCount < sealedCount
+                    || !queue.isEmpty()
+                    || !encoder.add(buffer, offset, length, position)) {
+                return 0;
+            }
+            final long count = directCount.getPlain() + 1;
+            directCount.setRelease(count);
+            return queue.head() + count;
+        } finally {
+            isSending.setRelease(false);
+        }
+    }
+
+    private long enqueue(final DirectBuffer buffer, final int offset, final int length, final long position) {
         final int index = claim(length, position);
         if (index < 0) {
             return index;
         }
-        final long ticket = queue.ticket(index);
+        final long ticket = queue.ticket(index) + directCount.getAcquire();
         queue.buffer(index, length).putBytes(queue.offset(index, length), buffer, offset, length);
         end(index, true);
         return ticket;
@@ -94,7 +138,7 @@ public final class MessageSender {
             return index;
         }
         claim.open(claims, index, queue.buffer(index, length), queue.offset(index, length), length);
-        return queue.ticket(index);
+        return queue.ticket(index) + directCount.getAcquire();
     }
 
     private void check(final int length, final long position) {
@@ -131,12 +175,13 @@ public final class MessageSender {
         } else {
             queue.abort(index);
         }
-        if (!isScheduled) {
-            dispatch();
-        }
+        dispatch();
     }
 
     private void dispatch() {
+        if (isScheduled) {
+            return;
+        }
         if (options.sendsInOffer() && options.nanoClock().nanoTime() - burstEndNs >= 0 && tryLock()) {
             sendAndUnlock();
         } else {
@@ -152,6 +197,11 @@ public final class MessageSender {
     /** Returns whether the sender needs calls of {@link #doWork}. Any thread. */
     public boolean isScheduled() {
         return isScheduled;
+    }
+
+    /** Returns whether the last attempt has sent nothing, because the outlet is full or a claim is open. Any thread. */
+    boolean isStalled() {
+        return isStalled;
     }
 
     /**
@@ -200,12 +250,13 @@ public final class MessageSender {
     private int send() {
         final long startNs = options.nanoClock().nanoTime();
         if (sentCount == sealedCount) {
-            packedTicket = queue.drain();
+            packedTicket = queue.drain() + directCount.getPlain();
             sealedCount = encoder.seal(options.epochClock().time());
             sentCount = 0;
         }
         final int count = sealedCount == 0 ? 0 : outlet.append(encoder.address(sentCount), sealedCount - sentCount);
         sentCount += count;
+        isStalled = count == 0 && !isEmpty();
         if (sentCount == sealedCount) {
             outlet.onSent(packedTicket);
         }
@@ -215,7 +266,7 @@ public final class MessageSender {
     }
 
     private boolean isEmpty() {
-        return sentCount == sealedCount && queue.isEmpty();
+        return sentCount == sealedCount && encoder.isEmpty() && queue.isEmpty();
     }
 
     /** Refuses further messages. The accepted ones are still sent. Any thread. */

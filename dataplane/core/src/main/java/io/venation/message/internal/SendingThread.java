@@ -59,13 +59,8 @@ public final class SendingThread implements AutoCloseable {
             } else if (napCount < NAP_COUNT) {
                 napCount++;
                 LockSupport.parkNanos(1);
-            } else if (!needsWaking) {
-                needsWaking = true; // the next turn finds a sender that has missed this
-            } else {
-                sleep();
-            }
-            if (napCount == 0 && needsWaking) {
-                needsWaking = false;
+            } else if (!sleep()) {
+                napCount = 0;
             }
         }
     }
@@ -82,14 +77,28 @@ public final class SendingThread implements AutoCloseable {
         return work;
     }
 
-    private void sleep() {
-        for (final MessageSender sender : senders) {
-            if (sender.isScheduled()) { // its outlet is full, or a claim is open
-                LockSupport.parkNanos(RETRY_NS);
-                return;
+    /** Returns false at once if a sender can make progress. */
+    private boolean sleep() {
+        needsWaking = true; // the loop finds a sender that has missed this
+        try {
+            boolean mustRetry = false;
+            for (final MessageSender sender : senders) {
+                if (sender.isScheduled()) {
+                    if (!sender.isStalled()) {
+                        return false;
+                    }
+                    mustRetry = true;
+                }
             }
+            if (mustRetry) {
+                LockSupport.parkNanos(RETRY_NS);
+            } else if (!isClosed) {
+                LockSupport.park();
+            }
+            return true;
+        } finally {
+            needsWaking = false;
         }
-        LockSupport.park();
     }
 
     /** Ends the thread, and waits for it even if the caller is interrupted. Messages that are still queued stay in their senders. */
