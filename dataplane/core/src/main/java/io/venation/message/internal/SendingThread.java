@@ -54,9 +54,14 @@ public final class SendingThread implements AutoCloseable {
     private void run() {
         int napCount = NAP_COUNT;
         while (!isClosed) {
-            if (doWork() > 0) {
+            final int frameCount = doWork();
+            if (frameCount > 0) {
                 napCount = 0;
-            } else if (napCount < NAP_COUNT) {
+            }
+            if (frameCount >= MessageEncoder.BATCH_LIMIT) {
+                continue;
+            }
+            if (napCount < NAP_COUNT) {
                 napCount++;
                 LockSupport.parkNanos(1);
             } else if (!sleep()) {
