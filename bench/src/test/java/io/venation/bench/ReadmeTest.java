@@ -68,7 +68,7 @@ final class ReadmeTest {
                 ROOT.resolve("transport-aeron/streams/src/test/java/io/venation/aeron/EmbeddingExample.java"));
         final String compiled = source.substring(source.indexOf("// begin\n") + 9, source.indexOf("        // end"));
         final Matcher shown =
-                Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(page(TOUR));
+                Pattern.compile("```java\n(.*?)```", Pattern.DOTALL).matcher(page("README.md"));
         assertTrue(shown.find());
         assertEquals(
                 compiled.stripTrailing().stripIndent().strip(), shown.group(1).strip());

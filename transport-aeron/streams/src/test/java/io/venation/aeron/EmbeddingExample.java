@@ -1,23 +1,27 @@
 package io.venation.aeron;
 
+import io.venation.message.MessageHandler;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Contains the example of the main README: sends a frame through a stream. */
+/** Contains the example of the main README: sends a message through a stream. */
 final class EmbeddingExample {
     private EmbeddingExample() {}
 
-    static void send(final FrameHandler handler) throws IOException {
+    static void send(final PrintWriter out) throws IOException {
         // begin
         try (LatticePlane plane = LatticePlane.launch()) { // starts Aeron's media driver in this process
+            final MessageSubscription subscription = plane.addMessageSubscription("aeron:ipc", 10);
+            final MessagePublication publication = plane.addMessagePublication("aeron:ipc", 10);
             final UnsafeBuffer message = new UnsafeBuffer("hello".getBytes(StandardCharsets.UTF_8));
-            final FrameSubscription subscription = plane.addSubscription("aeron:ipc", 10);
-            final FramePublication publication = plane.addPublication("aeron:ipc", 10);
-            while (publication.offer(message, 0, message.capacity()) < 0) { // seals a frame and sends it
-                Thread.onSpinWait(); // no subscriber yet
+            while (publication.offer(message, 0, message.capacity()) < 0) {
+                Thread.onSpinWait(); // no subscriber yet, or back-pressure
             }
-            while (subscription.poll(handler, 64) == 0) { // verifies up to 64 frames and delivers them
+            final MessageHandler handler = (buffer, offset, length, header) ->
+                    out.println(header.number() + ": " + buffer.getStringWithoutLengthUtf8(offset, length));
+            while (subscription.poll(handler, 256) == 0) { // delivers only whole, verified messages
                 Thread.onSpinWait();
             }
         }

@@ -27,8 +27,10 @@ final class ReadmeExamplesTest {
     void shouldShowTheExamplesThatCompile() throws Exception {
         final String source = Files.readString(Path.of("src/test/java/io/venation/aeron/PlaneExamples.java"));
         final List<String> compiled = blocks(source, "// begin [a-z]+\n(.*?) *// end ");
-        final List<String> shown =
-                blocks(Files.readString(ROOT.resolve("docs/guides/embedding.md")), "```java\n(.*?)```");
+        final List<String> shown = blocks(
+                Files.readString(ROOT.resolve("docs/guides/embedding.md"))
+                        + Files.readString(ROOT.resolve("docs/guides/frames.md")),
+                "```java\n(.*?)```");
         assertEquals(6, compiled.size());
         assertEquals(compiled, shown);
     }
@@ -39,7 +41,7 @@ final class ReadmeExamplesTest {
         while (block.find()) {
             blocks.add(block.group(1).stripTrailing().stripIndent().strip());
         }
-        return blocks;
+        return blocks.stream().sorted().toList();
     }
 
     @Test
