@@ -16,15 +16,17 @@ import io.venation.ledger.Epoch;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.security.NodeId;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.SequenceInputStream;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -130,11 +132,11 @@ public final class InspectCommand implements VenationCommand {
                                 + ": neither a receipt of a ledger nor a proof from `venation ledger get`, so --members cannot check it");
             }
             if (present == FIRST_BYTES && ProofPrinter.isProof(buffer.get(0), buffer.get(1))) {
-                final ByteBuffer proof = ByteBuffer.allocate(ProofPrinter.LENGTH_LIMIT)
-                        .put(buffer.get(0))
-                        .put(buffer.get(1));
-                final int length = fill(channel, proof, proof.capacity());
-                new ProofPrinter(console, name(), json, expected, trust).print(Arrays.copyOf(proof.array(), length));
+                final byte[] start = {buffer.get(0), buffer.get(1)};
+                final byte[] proof = new SequenceInputStream(
+                                new ByteArrayInputStream(start), Channels.newInputStream(channel))
+                        .readNBytes(ProofPrinter.lengthLimit(start));
+                new ProofPrinter(console, name(), json, expected, trust).print(proof);
                 return;
             }
             long offset = 0;

@@ -81,51 +81,80 @@ public record FrameProof(UUID streamId, long sequence, Digest digest, byte[] pay
      */
     public static byte[] make(final Path directory, final long sequence, final FrameKernels kernels)
             throws IOException {
+        return make(directory, sequence, sequence, kernels).getFirst();
+    }
+
+    /** Makes a proof of each frame from {@code from} to {@code last}. The proofs of one segment have the same heads. */
+    static List<byte[]> make(final Path directory, final long from, final long last, final FrameKernels kernels)
+            throws IOException {
         try (JournalControl control = JournalControl.open(directory);
                 JournalReader reader = new JournalReader(directory, control, kernels)) {
             final long durable = control.durable();
+            final long sequence = from < control.first() ? from : last;
             if (sequence < control.first() || sequence >= durable) {
                 throw new StoreException(
                         directory,
                         "frame " + sequence + " is not on disk. The journal has the frames from " + control.first()
                                 + " to " + (durable - 1));
             }
-            final long first = control.header().segmentOf(sequence);
-            final MerkleTree tree = tree(
-                    reader,
-                    new MerkleHasher(control.header().suite().digestAlgorithm()),
-                    new ReceiptIds(kernels),
-                    first,
-                    reader.segmentEnd(first));
-            final Digest chainHead = reader.chainHead(first);
-            final List<SignedHead> heads = SignedHeads.read(directory, first).stream()
-                    .filter(head -> head != null
-                            && head.streamId().equals(control.header().streamId())
-                            && head.suite().equals(control.header().suite())
-                            && head.chainHead().equals(chainHead)
-                            && head.end() > sequence
-                            && head.tree().size() <= tree.size()
-                            && head.tree().equals(tree.head(head.tree().size()))
-                            && head.isValid())
-                    .sorted(Comparator.comparingLong(SignedHead::end).reversed())
-                    .limit(HEAD_LIMIT) // each change of keys adds one
-                    .toList();
-            if (heads.isEmpty()) {
-                throw new StoreException(
-                        directory,
-                        "no node has signed frame " + sequence + ". `venation link source` and `venation link sink`"
-                                + " sign the frames on their disks, within a second, if they use keys");
+            final List<byte[]> proofs = new ArrayList<>();
+            while (from + proofs.size() <= last) {
+                final long next = from + proofs.size();
+                final long segmentEnd =
+                        control.header().segmentOf(next) + control.header().segmentFrames();
+                proofs.addAll(makeInSegment(directory, control, reader, next, Math.min(last, segmentEnd - 1), kernels));
             }
-            final FrameVerifier verifier =
-                    new FrameVerifier(kernels, control.header().suite());
+            return proofs;
+        }
+    }
+
+    private static List<byte[]> makeInSegment(
+            final Path directory,
+            final JournalControl control,
+            final JournalReader reader,
+            final long from,
+            final long last,
+            final FrameKernels kernels)
+            throws IOException {
+        final long first = control.header().segmentOf(from);
+        final MerkleTree tree = tree(
+                reader,
+                new MerkleHasher(control.header().suite().digestAlgorithm()),
+                new ReceiptIds(kernels),
+                first,
+                reader.segmentEnd(first));
+        final Digest chainHead = reader.chainHead(first);
+        final List<SignedHead> heads = SignedHeads.read(directory, first).stream()
+                .filter(head -> head != null
+                        && head.streamId().equals(control.header().streamId())
+                        && head.suite().equals(control.header().suite())
+                        && head.chainHead().equals(chainHead)
+                        && head.end() > last
+                        && head.tree().size() <= tree.size()
+                        && head.tree().equals(tree.head(head.tree().size()))
+                        && head.isValid())
+                .sorted(Comparator.comparingLong(SignedHead::end).reversed())
+                .limit(HEAD_LIMIT) // each change of keys adds one
+                .toList();
+        if (heads.isEmpty()) {
+            throw new StoreException(
+                    directory,
+                    "no node has signed frame " + last + ". `venation link source` and `venation link sink`"
+                            + " sign the frames on their disks, within a second, if they use keys");
+        }
+        final FrameVerifier verifier =
+                new FrameVerifier(kernels, control.header().suite());
+        final List<byte[]> proofs = new ArrayList<>();
+        for (long sequence = from; sequence <= last; sequence++) {
             if (reader.read(sequence, sequence + 1) != 1
                     || verifier.verify(reader.address(), SealedFrameLayout.LENGTH, 1, sequence, true) != 1) {
                 throw new StoreException(directory, "frame " + sequence + " is damaged");
             }
             final byte[] frame = new byte[SealedFrameLayout.LENGTH];
             OffHeap.get(reader.address(), frame, 0, frame.length);
-            return encode(heads, tree, (int) (sequence - first), frame);
+            proofs.add(encode(heads, tree, (int) (sequence - first), frame));
         }
+        return proofs;
     }
 
     private static MerkleTree tree(
@@ -181,6 +210,13 @@ public record FrameProof(UUID streamId, long sequence, Digest digest, byte[] pay
      * @throws IllegalArgumentException if it proves nothing. The message is one line for the user.
      */
     public static FrameProof check(final byte[] bytes, final FrameKernels kernels) {
+        return open(bytes, kernels).proof();
+    }
+
+    /** Contains a checked proof, its first signed head, and its sealed frame. */
+    record Opened(FrameProof proof, SignedHead head, UnsafeBuffer sealedFrame) {}
+
+    static Opened open(final byte[] bytes, final FrameKernels kernels) {
         try {
             return decode(bytes, kernels);
         } catch (final IndexOutOfBoundsException | SessionException e) {
@@ -188,7 +224,7 @@ public record FrameProof(UUID streamId, long sequence, Digest digest, byte[] pay
         }
     }
 
-    private static FrameProof decode(final byte[] bytes, final FrameKernels kernels) {
+    private static Opened decode(final byte[] bytes, final FrameKernels kernels) {
         final FrameProofDecoder decoder = new FrameProofDecoder()
                 .wrap(new UnsafeBuffer(bytes), 0, FrameProofDecoder.BLOCK_LENGTH, FrameProofDecoder.SCHEMA_VERSION);
         require(isProof((byte) decoder.magic(0), (byte) decoder.magic(1)), "the file is no proof");
@@ -221,7 +257,7 @@ public record FrameProof(UUID streamId, long sequence, Digest digest, byte[] pay
                             && consistencies.get(i).verify(hasher(longest), head.tree(), longest.tree()),
                     "node " + head.node() + " has signed other frames");
         }
-        return proven(heads, inclusion, frame, kernels);
+        return new Opened(proven(heads, inclusion, frame, kernels), longest, new UnsafeBuffer(frame));
     }
 
     private static FrameProof proven(
@@ -261,7 +297,7 @@ public record FrameProof(UUID streamId, long sequence, Digest digest, byte[] pay
         return new MerkleHasher(head.suite().digestAlgorithm());
     }
 
-    private static void require(final boolean condition, final String failure) {
+    static void require(final boolean condition, final String failure) {
         if (!condition) {
             throw new IllegalArgumentException(failure);
         }

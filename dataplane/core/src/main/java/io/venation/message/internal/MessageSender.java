@@ -64,6 +64,7 @@ public final class MessageSender {
     // guarded by isSending
     private boolean isStopped;
     private boolean hasFailed;
+    private boolean hasEnded;
     private int sealedCount;
     private int sentCount;
     private long packedTicket;
@@ -274,6 +275,14 @@ public final class MessageSender {
         return sentCount == sealedCount && encoder.isEmpty() && queue.isEmpty();
     }
 
+    /** Once a closed sender has been empty, only offers that it refuses can appear in the queue. */
+    private boolean isComplete() {
+        final boolean wasClosed = isClosed;
+        final boolean isComplete = hasEnded || isEmpty();
+        hasEnded = wasClosed && isComplete;
+        return isComplete;
+    }
+
     /** Refuses further messages. The accepted ones are still sent. Any thread. */
     public void closeInput() {
         isClosed = true;
@@ -288,7 +297,7 @@ public final class MessageSender {
     public boolean hasBacklog() {
         lock();
         try {
-            return !isStopped && !isEmpty();
+            return !isStopped && !isComplete();
         } finally {
             isSending.setRelease(false);
         }
@@ -304,7 +313,7 @@ public final class MessageSender {
         lock();
         try {
             isStopped = true;
-            return !hasFailed && isEmpty();
+            return !hasFailed && isComplete();
         } finally {
             isSending.setRelease(false);
         }

@@ -19,6 +19,7 @@ import io.venation.ledger.NamedProof;
 import io.venation.ledger.Recovery;
 import io.venation.ledger.StateProof;
 import io.venation.link.FrameProof;
+import io.venation.link.MessageProof;
 import io.venation.node.Certificate;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
@@ -39,11 +40,14 @@ import java.util.stream.Stream;
  * @param trust   of these members, for a receipt.
  */
 public record ProofPrinter(Console console, String name, boolean json, Set<Digest> members, Epoch.Trust trust) {
-    /** No other proof is longer. */
-    public static final int LENGTH_LIMIT = MapProof.LENGTH_LIMIT;
+    /** Returns a length that no proof with these first bytes exceeds. */
+    public static int lengthLimit(final byte... firstBytes) {
+        return MessageProof.isProof(firstBytes) ? MessageProof.LENGTH_LIMIT : MapProof.LENGTH_LIMIT;
+    }
 
     public static boolean isProof(final byte... firstBytes) {
         return FrameProof.isProof(firstBytes)
+                || MessageProof.isProof(firstBytes)
                 || DeliveryProof.isProof(firstBytes)
                 || isProofOfValue(firstBytes)
                 || Evidence.isEvidence(firstBytes);
@@ -75,6 +79,9 @@ public record ProofPrinter(Console console, String name, boolean json, Set<Diges
                 command = "ledger get KEY --ledger NAME --proof FILE";
                 final NamedProof proven = NamedProof.check(proof);
                 print(proven.name(), List.of(proven.definition(), proven.value()));
+            } else if (MessageProof.isProof(proof)) {
+                command = "link prove DIR NUMBER";
+                print(MessageProof.check(proof, KernelName.select("auto")));
             } else {
                 print(FrameProof.check(proof, KernelName.select("auto")));
             }
@@ -156,17 +163,44 @@ public record ProofPrinter(Console console, String name, boolean json, Set<Diges
             object.put("digest", proven.digest().toString());
             object.put("bytes", proven.payload().length);
             object.put("data", Base64.getEncoder().encodeToString(proven.payload()));
-            object.put(
-                    "nodes",
-                    proven.nodes().stream()
-                            .map(node -> Map.of("id", node.id().toString(), "time_ms", node.timeMs()))
-                            .toList());
+            object.put("nodes", signers(proven.nodes()));
             console.line(Json.of(object));
             return;
         }
         console.line("frame %d of stream %s: %d bytes, digest %s"
                 .formatted(proven.sequence(), proven.streamId(), proven.payload().length, proven.digest()));
-        for (final FrameProof.Signer node : proven.nodes()) {
+        printSigners(proven.nodes());
+    }
+
+    private void print(final MessageProof proven) {
+        final int length = proven.data().remaining();
+        if (json) {
+            final Map<String, Object> object = new LinkedHashMap<>();
+            object.put("ok", true);
+            object.put("stream", proven.streamId().toString());
+            object.put("number", proven.number());
+            object.put("time_ms", proven.timeMs());
+            object.put("bytes", length);
+            object.put(
+                    "data",
+                    UTF_8.decode(Base64.getEncoder().encode(proven.data())).toString());
+            object.put("nodes", signers(proven.nodes()));
+            console.line(Json.of(object));
+            return;
+        }
+        console.line("message %d of stream %s: %d bytes, written %s"
+                .formatted(proven.number(), proven.streamId(), length, Instant.ofEpochMilli(proven.timeMs())));
+        printSigners(proven.nodes());
+    }
+
+    private static List<?> signers(final List<FrameProof.Signer> nodes) {
+        return nodes.stream()
+                .map(node -> Map.of("id", node.id().toString(), "time_ms", node.timeMs()))
+                .toList();
+    }
+
+    private void printSigners(final List<FrameProof.Signer> nodes) {
+        for (final FrameProof.Signer node : nodes) {
             console.line("on disk at node " + node.id() + ", signed " + Instant.ofEpochMilli(node.timeMs()));
         }
     }

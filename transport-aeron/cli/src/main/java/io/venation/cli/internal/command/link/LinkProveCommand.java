@@ -4,22 +4,27 @@ import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.Terminal;
+import io.venation.journal.JournalControl;
+import io.venation.journal.StreamContent;
 import io.venation.link.FrameProof;
+import io.venation.link.MessageProof;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** Implements {@code venation link prove}, which writes a proof that nodes had a frame on disk. */
+/** Implements {@code venation link prove}, which writes a proof that nodes had a message or a frame on disk. */
 @Command(
         name = "prove",
-        description = "Write a proof that nodes had a frame of a stream on disk.",
+        description = "Write a proof that nodes had a message or a frame on disk.",
         footer = {
             "",
-            "The proof contains the data of the frame and the signatures of the nodes. Anyone can check it offline with"
+            "The proof contains whole frames, with their other messages, and the signatures of the nodes."
+                    + " Anyone can check it offline with"
                     + " `venation inspect`. The source and its sinks sign if they use keys. With --json, the proof is"
                     + " in Base64.",
             "",
@@ -30,8 +35,20 @@ public final class LinkProveCommand extends StorageCommand {
     @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the journal.")
     private Path directory;
 
-    @Parameters(index = "1", paramLabel = "SEQUENCE", description = "Sequence of the frame.")
-    private long sequence;
+    @Parameters(
+            index = "1",
+            paramLabel = "NUMBER",
+            description = "Number of the message; in a byte stream, sequence of the frame.")
+    private long number;
+
+    @Option(names = "--frame", description = "Prove the frame with this sequence, even in a stream of messages.")
+    private boolean isFrame;
+
+    private boolean isMessage() throws IOException {
+        try (JournalControl control = JournalControl.open(directory)) {
+            return !isFrame && control.content() == StreamContent.MESSAGES;
+        }
+    }
 
     @Override
     protected int run() throws IOException {
@@ -39,7 +56,9 @@ public final class LinkProveCommand extends StorageCommand {
             throw new ParameterException(
                     spec().commandLine(), "The proof is binary. Write it to a file: append >proof to the command");
         }
-        final byte[] proof = FrameProof.make(directory, sequence, kernels());
+        final byte[] proof = isMessage()
+                ? MessageProof.make(directory, number, kernels())
+                : FrameProof.make(directory, number, kernels());
         if (json()) {
             console().line(Json.of(Map.of("proof", Base64.getEncoder().encodeToString(proof))));
         } else {

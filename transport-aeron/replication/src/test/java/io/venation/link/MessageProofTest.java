@@ -1,0 +1,123 @@
+package io.venation.link;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.venation.hashing.Kernels;
+import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalControl;
+import io.venation.journal.Retention;
+import io.venation.journal.SegmentHeader;
+import io.venation.receipt.Suite;
+import io.venation.security.KeyDirectory;
+import io.venation.store.StoreException;
+import io.venation.transfer.Turns;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import org.agrona.concurrent.SystemNanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class MessageProofTest {
+    private static final UUID STREAM = new UUID(1, 2);
+
+    @TempDir
+    private Path folder;
+
+    private static byte[] data(final long seed, final int length) {
+        final byte[] bytes = new byte[length];
+        new Random(seed).nextBytes(bytes);
+        return bytes;
+    }
+
+    /** Writes and signs a history of the stream, in segments of four frames. */
+    private Path history(final long seed, final int... lengths) throws Exception {
+        final Path journal = folder.resolve("journal-" + seed);
+        FrameJournal.create(
+                        journal,
+                        new SegmentHeader(STREAM, Suite.DEFAULT, 4, 0, SegmentHeader.NO_HEAD),
+                        Kernels.select(),
+                        () -> 1,
+                        false)
+                .close();
+        try (LinkMessageWriter writer = LinkMessageWriter.open(journal, new Acknowledgement.Durable(), Retention.ALL)) {
+            for (final int length : lengths) {
+                assertTrue(writer.offer(new UnsafeBuffer(data(seed, length)), 0, length) > 0);
+            }
+        }
+        try (JournalControl control = JournalControl.open(journal);
+                HeadSigner signer = new HeadSigner(
+                        new KeyDirectory(folder.resolve("keys"), new char[0]),
+                        Kernels.select(),
+                        SystemNanoClock.INSTANCE,
+                        journal,
+                        control,
+                        Assertions::fail,
+                        Runnable::run)) {
+            Turns.until(() -> signer.signedCount() == (control.durable() + 3) / 4, Turns.of(signer::doWork));
+        }
+        return journal;
+    }
+
+    private static String refusal(final byte[] proof) {
+        return assertThrows(IllegalArgumentException.class, () -> MessageProof.check(proof, Kernels.select()))
+                .getMessage();
+    }
+
+    @Test
+    void shouldProveMessagesWithinAndAcrossFramesAndSegments() throws Exception {
+        final int[] lengths = {5, 0, 13_000, 7, 120_000, 9};
+        final Path journal = history(1, lengths);
+        for (int i = 0; i < lengths.length; i++) {
+            final MessageProof proof =
+                    MessageProof.check(MessageProof.make(journal, i, Kernels.select()), Kernels.select());
+            assertEquals(
+                    List.of(STREAM, (long) i, ByteBuffer.wrap(data(1, lengths[i])), 1),
+                    List.of(
+                            proof.streamId(),
+                            proof.number(),
+                            proof.data(),
+                            proof.nodes().size()));
+        }
+        for (final long number : List.of(-1L, 6L)) {
+            assertTrue(assertThrows(StoreException.class, () -> MessageProof.make(journal, number, Kernels.select()))
+                    .getMessage()
+                    .contains("is not on disk"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {13_000, 60_000})
+    void shouldRefuseChangedProofs(final int length) throws Exception {
+        final byte[] proof = MessageProof.make(history(1, length), 0, Kernels.select());
+        final Random random = new Random(length);
+        for (int i = 0; i < 70; i++) {
+            final int offset = i < 50 ? i : random.nextInt(proof.length);
+            final byte[] changed = proof.clone();
+            changed[offset] ^= (byte) (1 << random.nextInt(8));
+            refusal(changed);
+            refusal(Arrays.copyOf(proof, offset));
+        }
+        refusal(Arrays.copyOf(proof, proof.length + 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4})
+    void shouldRefuseFramesOfTwoSignedHistories(final int fork) throws Exception {
+        final List<byte[]> frames =
+                new ArrayList<>(FrameProof.make(history(1, 60_000), 0, fork - 1L, Kernels.select()));
+        frames.addAll(FrameProof.make(history(2, 60_000), fork, 4, Kernels.select()));
+        assertEquals(
+                "its frames are not of one history", refusal(MessageProof.encode(0, SegmentHeader.NO_HEAD, frames)));
+    }
+}
