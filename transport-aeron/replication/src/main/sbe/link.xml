@@ -7,8 +7,8 @@
                    xmlns:xi="http://www.w3.org/2001/XInclude"
                    package="io.venation.codec.link"
                    id="19"
-                   version="1"
-                   semanticVersion="1"
+                   version="2"
+                   semanticVersion="2"
                    description="a journal, from its source to its sinks"
                    byteOrder="littleEndian">
   <xi:include href="../../../../../dataplane/core/src/main/sbe/common-types.xml"/>
@@ -23,7 +23,13 @@
       <validValue name="STREAMING">0</validValue>
       <validValue name="OTHER_HISTORY">1</validValue>
       <validValue name="NOT_KEPT">2</validValue>
+      <validValue name="NO_STREAM" sinceVersion="2">3</validValue>
     </enum>
+    <enum name="ContentKind" encodingType="uint8" description="meaning of the payloads of a stream">
+      <validValue name="BYTES">0</validValue>
+      <validValue name="MESSAGES">1</validValue>
+    </enum>
+    <type name="TakeOverId" primitiveType="uint8" length="16" description="random, one per take-over"/>
   </types>
 
   <sbe:message name="FollowRequest" id="1" description="sink: requests all frames from a sequence">
@@ -34,6 +40,7 @@
     <field name="streamId" id="5" type="StreamId" description="of the sink's journal"/>
     <field name="deduplicates" id="6" type="BooleanType" description="the source sends Batch messages, and repeated frames only as receipts"/>
     <data name="name" id="7" type="varBytes" description="name of the sink, 1..64 bytes of UTF-8"/>
+    <data name="stream" id="8" type="varBytes" sinceVersion="2" description="name of the stream, up to 1,024 bytes of UTF-8; empty if the source chooses"/>
   </sbe:message>
   <sbe:message name="FollowReply" id="2" description="source: the frames follow on the frame stream if the result is STREAMING">
     <field name="result" id="1" type="FollowResult"/>
@@ -41,6 +48,11 @@
     <field name="streamId" id="3" type="StreamId"/>
     <field name="next" id="4" type="uint64" description="first sequence that follows; if the result is NOT_KEPT, the first that is kept"/>
     <field name="chainHead" id="5" type="Digest" description="head of the receipt chain before it"/>
+    <field name="first" id="6" type="uint64" sinceVersion="2" description="first frame that the source keeps"/>
+    <field name="durable" id="7" type="uint64" sinceVersion="2" description="end of its durable frames"/>
+    <field name="suite" id="8" type="uint8" sinceVersion="2" description="as in the receipts of this stream"/>
+    <field name="content" id="9" type="ContentKind" sinceVersion="2" description="can change while the stream has no frame"/>
+    <data name="stream" id="10" type="varBytes" sinceVersion="2" description="name of the stream; with NO_STREAM, the names that the sink may read, for its user. Up to 1,024 bytes of UTF-8"/>
   </sbe:message>
   <sbe:message name="Beat" id="3" description="source: sent every second">
     <field name="timeNs" id="1" type="int64" description="the source's clock; the sink repeats it"/>
@@ -92,5 +104,31 @@
     </group>
     <data name="inclusion" id="6" type="varBytes" description="MerkleProof: the frame is in the tree of the first head"/>
     <data name="frame" id="7" type="varBytes" description="the sealed frame (frame.xml)"/>
+  </sbe:message>
+  <sbe:message name="Content" id="10" sinceVersion="2" description="source: precedes the first frame of a lane">
+    <field name="content" id="1" type="ContentKind"/>
+  </sbe:message>
+  <sbe:message name="LaneSwitch" id="11" sinceVersion="2" description="either end: its next messages belong to this lane">
+    <field name="lane" id="1" type="int32" description="1 or more"/>
+  </sbe:message>
+  <sbe:message name="LaneEnd" id="12" sinceVersion="2" description="either end: ends the current lane. The session continues">
+    <field name="isRejected" id="1" type="BooleanType" description="a frame did not verify"/>
+    <data name="text" id="2" type="varBytes" description="one line for the user, up to 1,024 bytes of UTF-8"/>
+  </sbe:message>
+  <sbe:message name="Ping" id="13" sinceVersion="2" description="source: sent every second for all lanes above 0. The sink returns it">
+    <field name="timeNs" id="1" type="int64" description="the source's clock"/>
+  </sbe:message>
+  <sbe:message name="TakeOverRecord" id="14" sinceVersion="2" description="source: a copy became the original">
+    <field name="takeOverId" id="1" type="TakeOverId"/>
+    <field name="sequence" id="2" type="uint64" description="first frame of the new writer"/>
+    <field name="chainHead" id="3" type="Digest" description="head of the receipt chain before it"/>
+  </sbe:message>
+  <sbe:message name="ChainRequest" id="15" sinceVersion="2" description="sink: after OTHER_HISTORY, requests the chain head before a frame">
+    <field name="sequence" id="1" type="uint64"/>
+  </sbe:message>
+  <sbe:message name="ChainReply" id="16" sinceVersion="2" description="source: answers ChainRequest">
+    <field name="sequence" id="1" type="uint64"/>
+    <field name="chainHead" id="2" type="Digest"/>
+    <field name="isKept" id="3" type="BooleanType" description="false if the source cannot compute the head"/>
   </sbe:message>
 </sbe:messageSchema>

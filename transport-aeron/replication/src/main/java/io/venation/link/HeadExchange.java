@@ -5,7 +5,6 @@ import io.venation.codec.link.SignedHeadEncoder;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.journal.JournalControl;
 import io.venation.security.KeyDirectory;
-import io.venation.session.Session;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.agrona.DirectBuffer;
@@ -16,7 +15,7 @@ import org.agrona.DirectBuffer;
  * <p>One thread: that of the session.
  */
 final class HeadExchange {
-    private final Session session;
+    private final Lane lane;
     private final Path directory;
     private final JournalControl control;
     private final HeadSigner signer;
@@ -41,13 +40,13 @@ final class HeadExchange {
      * @param peerNext next frame of the other end.
      */
     HeadExchange(
-            final Session session,
+            final Lane lane,
             final Path directory,
             final JournalControl control,
             final HeadSigner signer,
             final KeyDirectory keys,
             final long peerNext) {
-        this.session = session;
+        this.lane = lane;
         this.directory = directory;
         this.control = control;
         this.signer = signer;
@@ -60,7 +59,8 @@ final class HeadExchange {
 
     /** Returns whether the session may read a message. A statement waits until the signer has processed the peer's previous one. */
     boolean isReadyFor(final int templateId) {
-        return templateId != SignedHeadDecoder.TEMPLATE_ID || signer.isReadyFor(session.node());
+        return templateId != SignedHeadDecoder.TEMPLATE_ID
+                || signer.isReadyFor(lane.session().node());
     }
 
     /** Keeps a statement of the other end. Returns false if the message is another one. */
@@ -70,19 +70,19 @@ final class HeadExchange {
         }
         final byte[] bytes = new byte[SignedHead.LENGTH];
         buffer.getBytes(offset, bytes);
-        signer.keep(session.node(), bytes);
+        signer.keep(lane.session().node(), bytes);
         return true;
     }
 
     /**
-     * Sends a statement if there is a new one. The session has no waiting message.
+     * Sends a statement if there is a new one.
      *
      * @param peerEnd end of the frames that the other end has.
      * @return work done.
      */
     int doWork(final long peerEnd) {
         if (waiting != null) {
-            return waiting.end() <= peerEnd ? send() : 0;
+            return waiting.end() <= peerEnd && lane.canSend() ? send() : 0;
         }
         if (signer.signedCount() == seenCount) {
             return 0;
@@ -114,10 +114,9 @@ final class HeadExchange {
     }
 
     private int send() {
-        final SignedHeadEncoder message = session.out().begin(new SignedHeadEncoder());
+        final SignedHeadEncoder message = lane.begin(new SignedHeadEncoder());
         message.buffer().putBytes(message.offset(), waiting.bytes());
-        session.out().end();
-        session.flush();
+        lane.send();
         if (waiting.firstSequence() == segment) {
             sentSize = waiting.tree().size();
         }

@@ -18,7 +18,6 @@ import io.venation.receipt.ReceiptLayout;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeKey;
 import io.venation.security.TrustedNode;
-import io.venation.session.SessionContext;
 import io.venation.session.SessionException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,8 +26,6 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -131,25 +128,14 @@ final class HeadSigner implements AutoCloseable {
         returnedNs = checkedNs;
     }
 
-    /** Returns a signer for the sessions of a context, or null if they use no keys. */
-    static HeadSigner of(
-            final SessionContext context,
-            final Path directory,
-            final JournalControl control,
-            final Consumer<String> log) {
-        return context.nodes() == null
-                ? null
-                : new HeadSigner(
-                        context.nodes().keys(),
-                        context.kernels(),
-                        context.clock(),
-                        directory,
-                        control,
-                        log,
-                        Executors.newSingleThreadExecutor(Thread.ofPlatform()
-                                .daemon()
-                                .name("venation-signer")
-                                .factory()));
+    /** Returns whether a signature is in progress. */
+    boolean isSigning() {
+        return goal != null;
+    }
+
+    /** Returns whether {@link #doWork} can have work. */
+    boolean isDue(final long nowNs) {
+        return goal != null || nowNs - checkedNs >= INTERVAL_NS || !storeTasks.isEmpty();
     }
 
     /** Runs one turn. An error of the disk stops neither the stream nor the signatures of other segments. */
@@ -442,12 +428,9 @@ final class HeadSigner implements AutoCloseable {
         return signedCount;
     }
 
-    /** Waits until the worker has written its signatures. */
+    /** Closes the files, and reports the errors of finished tasks. */
     @Override
     public void close() {
-        if (worker instanceof final ExecutorService own) {
-            own.close();
-        }
         reader.close();
         removeFinishedTasks();
     }

@@ -1,32 +1,36 @@
 package io.venation.link;
 
 import io.venation.journal.FrameJournal;
-import io.venation.journal.JournalDirectory;
 import io.venation.journal.Retention;
-import io.venation.journal.UnprovenReceipts;
-import io.venation.session.ClientSession;
+import io.venation.session.Protocol;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.session.SessionException;
 import io.venation.store.StoreException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentTerminationException;
-import org.agrona.concurrent.SystemEpochClock;
 
 /**
- * Copies a journal from a {@link LinkSource}. It connects again after each failure, and continues after its last frame.
+ * Copies journals from a {@link LinkSource}, over one connection. It connects again after each failure, and continues after its last
+ * frame. If one stream fails, the others continue.
  *
- * <p>One thread drives {@link #doWork()}, which waits for the disk.
+ * <p>One thread drives {@link #doWork()}, which can wait for the disk. Up to four threads of the sink force the journals.
  */
 public final class LinkSink implements Agent, AutoCloseable {
-    private static final long FIRST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long LONGEST_PAUSE_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long CHECK_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long RETENTION_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final int FORCE_THREAD_COUNT = 4;
 
     /** Returns the address of the source. It is called for each connection, because addresses of hosts can change. */
     @FunctionalInterface
@@ -58,30 +62,42 @@ public final class LinkSink implements Agent, AutoCloseable {
             Retention retention,
             Consumer<String> log) {}
 
-    final UnprovenReceipts unproven = new UnprovenReceipts();
+    /**
+     * Describes one stream to copy.
+     *
+     * @param stream  its name at the source. A sink with one stream may leave it empty. It then copies the stream that its directory
+     *                has already, or else the only one that it may read.
+     * @param rewinds if the source has taken the stream over and lacks frames of this journal, save these frames as the journal
+     *                {@code tail-N} in the directory, and continue from the last common frame. The sink does this at most once.
+     * @param options directory and other settings.
+     */
+    public record Copy(String stream, boolean rewinds, Options options) {
+        /** Checks the length of the name. */
+        public Copy {
+            if (stream.getBytes(StandardCharsets.UTF_8).length > LinkProtocol.TEXT_LIMIT) {
+                throw new IllegalArgumentException(
+                        "the name of a stream must have at most " + LinkProtocol.TEXT_LIMIT + " bytes");
+            }
+        }
+    }
 
     private final SessionContext context;
     private final Source source;
-    private final Options options;
-    private final RefusedDatagrams refused = new RefusedDatagrams();
+    private final Protocol protocol;
+    private final boolean isSole;
+    /** The streams that the sink has not given up. */
+    private final List<SinkStream> streams = new ArrayList<>();
 
-    /** Null before the first connection of a new sink. */
-    private FrameJournal journal;
+    private final List<ForceThread> forceThreads =
+            Stream.generate(ForceThread::new).limit(FORCE_THREAD_COUNT).toList();
+    private final Signers signers;
+    private final Retry retry;
+
     /** Null between two connections. */
-    private ClientSession session;
+    private SinkSession link;
 
-    /** Null without a journal, and if the sessions use no keys. */
-    private HeadSigner signer;
-
-    private SinkSession handler;
-    private long startedNs;
-    /** From the start of a connection to that of the next one. */
-    private long pauseNs;
-
+    private long checkedNs;
     private long retainedNs;
-    private String reported = "";
-    /** Whether the source has named an original that this journal no longer has. */
-    private boolean lacksOriginals;
 
     /**
      * Opens the journal. The first {@link #doWork()} connects.
@@ -92,16 +108,56 @@ public final class LinkSink implements Agent, AutoCloseable {
      * @throws IOException if the journal has another writer, the directory contains other files, or the disk fails.
      */
     public LinkSink(final SessionContext context, final Source source, final Options options) throws IOException {
-        this.context = context;
-        this.source = source;
-        this.options = options;
-        openJournal();
+        this(context, source, List.of(new Copy("", false, options)));
     }
 
-    private void openJournal() throws IOException {
-        if (JournalDirectory.hasJournal(options.directory())) {
-            journal(FrameJournal.open(options.directory(), context.kernels(), SystemEpochClock.INSTANCE, true));
+    /**
+     * Opens the journals of named streams. The first {@link #doWork()} connects.
+     *
+     * @param context of the thread that drives this agent.
+     * @param source  to copy.
+     * @param copies  1..1,024 streams. The log of the first also receives the events of the connection.
+     * @throws IOException if a journal has another writer, a directory contains other files, or the disk fails.
+     * @throws IllegalArgumentException if the number of streams is out of range, or several lack a name or a directory of their own.
+     */
+    public LinkSink(final SessionContext context, final Source source, final List<Copy> copies) throws IOException {
+        this(context, source, copies, LinkProtocol.PROTOCOL);
+    }
+
+    LinkSink(final SessionContext context, final Source source, final List<Copy> copies, final Protocol protocol)
+            throws IOException {
+        requireDistinct(copies);
+        this.context = context;
+        this.source = source;
+        this.protocol = protocol;
+        isSole = copies.size() == 1;
+        signers = new Signers(context);
+        retry = new Retry(copies.getFirst().options().log());
+        try {
+            for (final Copy copy : copies) {
+                streams.add(new SinkStream(
+                        context, copy, signers, forceThreads.get(streams.size() % FORCE_THREAD_COUNT), isSole));
+                streams.getLast().open();
+            }
+        } catch (final IOException | RuntimeException e) {
+            close();
+            throw e;
         }
+    }
+
+    private static void requireDistinct(final List<Copy> copies) {
+        final Set<Path> directories = new HashSet<>();
+        for (final Copy copy : copies) {
+            final Path directory = copy.options().directory();
+            if (copy.stream().isEmpty() && copies.size() > 1) {
+                throw new IllegalArgumentException(
+                        directory + ": has no stream. With several directories, name the stream of each");
+            }
+            if (!directories.add(directory.toAbsolutePath().normalize())) {
+                throw new IllegalArgumentException(directory + ": is given twice. Give each stream its own directory");
+            }
+        }
+        LinkProtocol.requireStreams(copies.stream().map(Copy::stream).toList());
     }
 
     @Override
@@ -113,9 +169,9 @@ public final class LinkSink implements Agent, AutoCloseable {
      * Runs one turn.
      *
      * @return work done.
-     * @throws AgentTerminationException if the Aeron client is closed. If the cause is a {@link SessionException}, the source
-     *                                   has another history or no longer has the next frames, so a new connection would not
-     *                                   help. If it is a {@link StoreException}, the journal was deleted or replaced.
+     * @throws AgentTerminationException if the Aeron client is closed, or the last stream cannot continue. If the cause is a {@link
+     *                                   SessionException}, the source lacks the stream or its next frames, or has another history. If
+     *                                   it is a {@link StoreException}, the journal was deleted or replaced.
      */
     @Override
     public int doWork() throws IOException {
@@ -123,86 +179,69 @@ public final class LinkSink implements Agent, AutoCloseable {
             throw new AgentTerminationException("the Aeron client is closed");
         }
         final long nowNs = context.clock().nanoTime();
-        if (journal != null && nowNs - retainedNs >= RETENTION_NS) {
-            retainedNs = nowNs;
-            LinkSource.requireInPlace(journal.control());
-            journal.retain(options.retention(), TimeUnit.NANOSECONDS.toMillis(nowNs));
+        if (nowNs - checkedNs >= CHECK_NS) {
+            check(nowNs);
         }
-        final int signed = signer == null ? 0 : signer.doWork();
-        if (journal != null) {
-            refused.record(context.aeron(), journal.control());
+        final int signed = signers.doWork(nowNs);
+        if (link == null) {
+            return retry.tryStart(nowNs) ? connect() : signed;
         }
-        if (session == null) {
-            return nowNs - startedNs >= pauseNs ? connect() : signed;
-        }
-        final int work = signed + session.doWork();
-        if (session.isEnded()) {
-            session.close();
-            session = null;
-            lacksOriginals |= handler.failure() != null
-                    && handler.failure().getCause() instanceof RepeatedInput.MissingOriginalException;
-            if (handler.isFinal()) {
-                throw new AgentTerminationException(handler.failure().getMessage(), handler.failure());
-            }
-            ended(handler.failure(), handler.hasProgressed());
+        final int work = signed + link.session().doWork();
+        if (link.session().isEnded()) {
+            final String reason = link.reason();
+            disconnect();
+            check(nowNs);
+            retry.onFailure(reason);
         }
         return work;
     }
 
-    private int connect() {
-        startedNs = context.clock().nanoTime();
-        try {
-            if (journal == null) { // its disk can have been mounted meanwhile
-                openJournal();
-            }
-        } catch (final IOException e) {
-            ended(new SessionException(e.getMessage(), e), false);
-            return 1;
+    /** Maintains the journals, and removes the streams that cannot continue. */
+    private void check(final long nowNs) {
+        checkedNs = nowNs;
+        final boolean retains = nowNs - retainedNs >= RETENTION_NS;
+        if (retains) {
+            retainedNs = nowNs;
         }
+        for (int i = streams.size() - 1; i >= 0; i--) {
+            final SinkStream stream = streams.get(i);
+            stream.recordRefusedDatagrams();
+            if (retains) {
+                stream.retain(nowNs);
+            }
+            final Exception failure = stream.finalFailure();
+            if (failure != null) {
+                if (streams.size() == 1) {
+                    throw new AgentTerminationException(failure.getMessage(), failure);
+                }
+                if (link != null) {
+                    link.remove(stream);
+                }
+                streams.remove(i).close();
+                stream.report(failure.getMessage() + ". This stream has stopped");
+            }
+        }
+    }
+
+    private int connect() {
         try {
-            final SessionEndpoint endpoint = source.endpoint();
-            handler = new SinkSession(context, this, endpoint.name(), options.deduplicates() && !lacksOriginals);
-            session = new ClientSession(context, LinkProtocol.PROTOCOL, endpoint, null, handler);
-            handler.begin(session);
+            link = new SinkSession(context, protocol, source.endpoint(), streams, isSole, retry);
         } catch (final IOException e) {
-            ended(new SessionException("the source cannot be reached: " + e.getMessage(), e), false);
+            retry.onFailure("the source cannot be reached: " + e.getMessage());
         }
         return 1;
     }
 
-    private void ended(final SessionException failure, final boolean hasProgressed) {
-        pauseNs = hasProgressed ? FIRST_PAUSE_NS : Math.clamp(2 * pauseNs, FIRST_PAUSE_NS, LONGEST_PAUSE_NS);
-        final String reason = failure == null ? "the session has ended" : failure.getMessage();
-        if (!reason.equals(reported)) { // a source can be unreachable for days
-            report(reason + "; connecting again");
-            reported = reason;
+    private void disconnect() {
+        if (link != null) {
+            link.session().close();
+            link = null;
         }
     }
 
-    void connected(final String event) {
-        reported = "";
-        report(event);
-    }
-
+    /** Returns the journal of the first stream, or null. */
     FrameJournal journal() {
-        return journal;
-    }
-
-    void journal(final FrameJournal opened) {
-        journal = opened;
-        signer = HeadSigner.of(context, options.directory(), journal.control(), options.log());
-    }
-
-    HeadSigner signer() {
-        return signer;
-    }
-
-    Options options() {
-        return options;
-    }
-
-    void report(final String event) {
-        options.log().accept(event);
+        return streams.getFirst().journal();
     }
 
     @Override
@@ -210,13 +249,12 @@ public final class LinkSink implements Agent, AutoCloseable {
         close();
     }
 
-    /** Ends the session, and forces the journal to disk. */
+    /** Ends the session, and forces the journals to disk. */
     @Override
     public void close() {
-        if (session != null) {
-            session.close();
-            session = null;
-        }
-        CloseHelper.quietCloseAll(signer, journal);
+        disconnect();
+        CloseHelper.quietCloseAll(forceThreads);
+        CloseHelper.quietClose(signers);
+        CloseHelper.quietCloseAll(streams);
     }
 }

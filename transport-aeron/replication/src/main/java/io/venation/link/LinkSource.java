@@ -2,41 +2,34 @@ package io.venation.link;
 
 import io.aeron.Publication;
 import io.venation.aeron.LineStatus;
-import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
-import io.venation.journal.JournalDirectory;
-import io.venation.journal.JournalReader;
-import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
-import io.venation.journal.UnprovenReceipts;
-import io.venation.security.TrustedNodes;
+import io.venation.session.Protocol;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.session.SessionServer;
 import io.venation.store.StoreException;
-import io.venation.store.StoreLock;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentTerminationException;
-import org.agrona.concurrent.SystemEpochClock;
 
 /**
- * Sends a journal to up to {@value JournalControl#PEER_LIMIT} sinks. The writer of the journal can be another process. If that process has ended and
- * has left frames that are not durable, the source recovers them.
+ * Sends journals to up to {@value JournalControl#PEER_LIMIT} sinks, at one port. The writer of a journal can be another process. If that
+ * process has ended and has left frames that are not durable, the source recovers them.
  *
  * <p>One thread drives {@link #doWork()}.
  */
 public final class LinkSource implements Agent, AutoCloseable {
     private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
+    /** Streams without new frames that one check includes. */
+    private static final int IDLE_CHECK_COUNT = 10;
 
     /**
      * Contains the settings of a source.
@@ -54,21 +47,14 @@ public final class LinkSource implements Agent, AutoCloseable {
             Function<Publication, LineStatus> lines,
             Consumer<String> log) {}
 
-    final UnprovenReceipts unproven = new UnprovenReceipts();
-
     private final SessionContext context;
-    private final Options options;
-    private final JournalControl control;
+    private final List<SourceStream> streams = new ArrayList<>();
+    private final Signers signers;
+    private final SinkCounters counters;
     private final SessionServer server;
-    private final Map<String, SourceSession> sinks = new HashMap<>();
-    /** Contains all sites of the journal, also the unreachable ones. */
-    private final Map<String, SinkCounters> counters = new HashMap<>();
-    /** Null if the sessions use no keys. */
-    private final HeadSigner signer;
-
-    private final RefusedDatagrams refused = new RefusedDatagrams();
     private long checkedNs;
-    private long checkedWritten;
+    private int checkIndex;
+    private int lostCount;
 
     /**
      * Opens the journal and the subscription.
@@ -80,39 +66,60 @@ public final class LinkSource implements Agent, AutoCloseable {
      */
     public LinkSource(final SessionContext context, final SessionEndpoint endpoint, final Options options)
             throws IOException {
+        this(context, endpoint, List.of(options));
+    }
+
+    /**
+     * Opens several journals and the subscription. Each stream has the {@linkplain #streamName name} of its directory.
+     *
+     * @param context  of the thread that drives this agent.
+     * @param endpoint address and port on which to listen.
+     * @param streams  settings of 1..1,024 streams. The connections use the MTU, the lines and the log of the first.
+     * @throws IOException if a directory contains other files, or the disk fails.
+     * @throws IllegalArgumentException if the number of streams is out of range, or two have the same name.
+     */
+    public LinkSource(final SessionContext context, final SessionEndpoint endpoint, final List<Options> streams)
+            throws IOException {
+        this(context, endpoint, streams, LinkProtocol.PROTOCOL);
+    }
+
+    LinkSource(
+            final SessionContext context,
+            final SessionEndpoint endpoint,
+            final List<Options> options,
+            final Protocol protocol)
+            throws IOException {
+        LinkProtocol.requireStreams(
+                options.stream().map(stream -> streamName(stream.directory())).toList());
         this.context = context;
-        this.options = options;
-        if (!JournalDirectory.hasJournal(options.directory())) {
-            try {
-                LinkWriter.journal(options.directory(), context.kernels()).close();
-            } catch (final StoreException e) {
-                if (!JournalDirectory.hasJournal(options.directory())) { // otherwise a writer has just created it
-                    throw e;
-                }
-            }
-        }
-        control = JournalControl.open(options.directory());
-        if (!control.isWritable()) {
-            control.close();
-            throw new StoreException(
-                    options.directory(),
-                    "cannot be written by this user. The source records there how far its sinks are");
-        }
-        control.peers().forEach(peer -> peer.streaming(false));
-        recoverAtStart();
-        signer = HeadSigner.of(context, options.directory(), control, options.log());
+        signers = new Signers(context);
+        counters = new SinkCounters(context.aeron());
+        final Options first = options.getFirst();
         try {
+            for (final Options stream : options) {
+                streams.add(new SourceStream(context, stream, signers, options.size() == 1));
+            }
             server = new SessionServer(
                     context,
-                    LinkProtocol.PROTOCOL,
+                    protocol,
                     endpoint,
                     new SessionServer.Options(
-                            JournalControl.PEER_LIMIT, control.header().suite(), options.mtu()),
-                    session -> new SourceSession(session, context, this));
-        } catch (final RuntimeException e) {
-            CloseHelper.quietCloseAll(signer, control);
+                            JournalControl.PEER_LIMIT, control().header().suite(), first.mtu()),
+                    session -> new SourceSession(session, context, streams, first));
+        } catch (final IOException | RuntimeException e) {
+            close();
             throw e;
         }
+    }
+
+    /**
+     * Returns the name under which a source serves a journal. Sinks and permissions use this name.
+     *
+     * @param directory of the journal.
+     * @return the last part of its absolute path.
+     */
+    public static String streamName(final Path directory) {
+        return String.valueOf(directory.toAbsolutePath().normalize().getFileName());
     }
 
     @Override
@@ -125,124 +132,41 @@ public final class LinkSource implements Agent, AutoCloseable {
      *
      * @return work done.
      * @throws AgentTerminationException if the Aeron client is closed, because no sink can reach this agent any more. If the
-     *                                   cause is a {@link StoreException}, the journal was deleted or replaced.
+     *                                   cause is a {@link StoreException}, each journal was deleted or replaced.
      */
     @Override
     public int doWork() throws IOException {
-        final int work = server.doWork() + (signer == null ? 0 : signer.doWork());
         final long nowNs = context.clock().nanoTime();
+        final int work = server.doWork() + signers.doWork(nowNs);
         if (nowNs - checkedNs >= CHECK_NS) {
             checkedNs = nowNs;
-            requireInPlace(control);
-            refused.record(context.aeron(), control);
-            recover();
-            options.retention().apply(options.directory(), control, nowMs(), TimeUnit.NANOSECONDS.toMillis(nowNs));
-            updateCounters();
+            checkIndex = checkIndex + IDLE_CHECK_COUNT < streams.size() ? checkIndex + IDLE_CHECK_COUNT : 0;
+            for (int i = 0; i < streams.size(); i++) {
+                final SourceStream stream = streams.get(i);
+                if (stream.loss() == null
+                        && (stream.isActive() || (i >= checkIndex && i < checkIndex + IDLE_CHECK_COUNT))) {
+                    check(stream, nowNs);
+                }
+            }
+            counters.update(streams);
         }
         return work;
     }
 
-    private void updateCounters() throws IOException {
-        final Set<String> former = new HashSet<>(counters.keySet());
-        for (final PeerStatus site : control.peers()) {
-            final String name = site.name();
-            former.remove(name);
-            counters.computeIfAbsent(name, _ -> new SinkCounters(context.aeron(), name))
-                    .set(
-                            site,
-                            Math.max(0, control.written() - site.durable()),
-                            control.ageMs(options.directory(), site.durable(), nowMs()));
-        }
-        former.forEach(name -> counters.remove(name).close());
-    }
-
-    /** Ends the agent if its journal was deleted or replaced. */
-    static void requireInPlace(final JournalControl control) throws IOException {
-        try {
-            control.requireInPlace();
-        } catch (final StoreException e) {
-            throw new AgentTerminationException(e.getMessage(), e);
-        }
-    }
-
-    /** Makes the frames of a killed writer durable. */
-    private void recover() throws IOException {
-        final long written = control.written();
-        final boolean isOld = written == checkedWritten;
-        checkedWritten = written;
-        if (isOld && written != control.durable()) {
-            reopen();
-        }
-    }
-
-    /** After a loss of power, the control file can lack durable frames. A sink that has them would seem to have another history. */
-    private void recoverAtStart() throws IOException {
-        try (JournalReader reader = new JournalReader(options.directory(), control, context.kernels())) {
-            final long durable = control.durable();
-            if (reader.read(durable, durable + 1) == 1) {
-                reopen();
+    private void check(final SourceStream stream, final long nowNs) {
+        stream.check(nowNs);
+        final StoreException loss = stream.loss();
+        if (loss != null) {
+            if (++lostCount == streams.size()) {
+                throw new AgentTerminationException(loss.getMessage(), loss);
             }
-        } catch (final IOException e) {
-            control.close();
-            throw e;
+            stream.report(loss.getMessage() + ". The other streams continue");
         }
     }
 
-    /** Recovers the end of the journal, unless it has a writer. */
-    private void reopen() throws IOException {
-        if (!StoreLock.isHeld(options.directory())) {
-            try {
-                FrameJournal.open(options.directory(), context.kernels(), SystemEpochClock.INSTANCE, control.isCopy())
-                        .close();
-            } catch (final StoreException e) { // a new writer was faster, or it reports the same error
-                report(e.getMessage());
-            }
-        }
-    }
-
-    /** Registers a sink. A former session of the same sink ends. */
-    PeerStatus enter(final String name, final SourceSession session) {
-        final SourceSession former = sinks.put(name, session);
-        if (former != null) {
-            former.replace();
-        }
-        report("sink " + name + ": connected");
-        if (session.node() != null && !control.isCopy()) { // a site that a user has renamed must not count twice
-            final TrustedNodes trusted = context.nodes().keys().trustedOrNone();
-            // If the file of trusted nodes is unreadable, it lacks this sink too.
-            control.peers().stream()
-                    .filter(peer -> trusted.find(name) != null && trusted.find(peer.name()) == null)
-                    .forEach(peer -> peer.durable(0, peer.heardMs()));
-        }
-        return control.peer(name);
-    }
-
-    void leave(final String name, final SourceSession session) {
-        sinks.remove(name, session);
-    }
-
-    LineStatus lineStatus(final Publication publication) {
-        return options.lines().apply(publication);
-    }
-
-    Path directory() {
-        return options.directory();
-    }
-
+    /** Returns the control file of the first stream. */
     JournalControl control() {
-        return control;
-    }
-
-    HeadSigner signer() {
-        return signer;
-    }
-
-    long nowMs() {
-        return SystemEpochClock.INSTANCE.time();
-    }
-
-    void report(final String event) {
-        options.log().accept(event);
+        return streams.getFirst().control;
     }
 
     @Override
@@ -253,7 +177,7 @@ public final class LinkSource implements Agent, AutoCloseable {
     /** Ends all sessions. */
     @Override
     public void close() {
-        CloseHelper.quietCloseAll(counters.values());
-        CloseHelper.quietCloseAll(server, signer, control);
+        CloseHelper.quietCloseAll(counters, server, signers);
+        CloseHelper.quietCloseAll(streams);
     }
 }

@@ -15,7 +15,6 @@ import io.venation.journal.UnprovenReceipts;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.session.ControlText;
-import io.venation.session.Session;
 import io.venation.session.SessionException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -32,7 +31,7 @@ import org.agrona.DirectBuffer;
 final class RepairExchange implements AutoCloseable {
     private static final int PART_LENGTH = SealedFrameLayout.LENGTH / 2;
 
-    private final Session session;
+    private final Lane lane;
     private final JournalControl control;
     private final JournalRepair repair;
     private final Consumer<String> log;
@@ -51,13 +50,13 @@ final class RepairExchange implements AutoCloseable {
     private long refusedSegment = JournalControl.NOT_DAMAGED;
 
     RepairExchange(
-            final Session session,
+            final Lane lane,
             final Path directory,
             final JournalControl control,
             final FrameKernels kernels,
             final UnprovenReceipts unproven,
             final Consumer<String> log) {
-        this.session = session;
+        this.lane = lane;
         this.control = control;
         this.log = log;
         repair = new JournalRepair(directory, control, kernels, unproven);
@@ -98,7 +97,8 @@ final class RepairExchange implements AutoCloseable {
             return;
         }
         if (length == 0) {
-            log.accept("frame " + sequence + " is damaged or missing, also at " + session.peer());
+            log.accept("frame " + sequence + " is damaged or missing, also at "
+                    + lane.session().peer());
             return;
         }
         final byte[] bytes = ControlText.bytes(length, PART_LENGTH, message::getContent);
@@ -109,12 +109,14 @@ final class RepairExchange implements AutoCloseable {
         message.getChainHead(chainHead, 0, chainHead.length);
         requested = JournalControl.NOT_DAMAGED; // the frame can be needed again
         switch (repair.replace(sequence, frame, Digest.read(chainHead, 0))) {
-            case REPAIRED -> log.accept("frame " + sequence + " was damaged, repaired from " + session.peer());
+            case REPAIRED ->
+                log.accept("frame " + sequence + " was damaged, repaired from "
+                        + lane.session().peer());
             case PENDING -> {}
             case REFUSED -> {
                 refusedSegment = control.header().segmentOf(sequence);
-                log.accept("frame " + control.damaged() + " is damaged, and the frames of " + session.peer()
-                        + " do not fit into this journal");
+                log.accept("frame " + control.damaged() + " is damaged, and the frames of "
+                        + lane.session().peer() + " do not fit into this journal");
             }
         }
     }
@@ -143,26 +145,26 @@ final class RepairExchange implements AutoCloseable {
     }
 
     /**
-     * Sends one message if there is something to repair. The session has no waiting message.
+     * Sends one message if there is something to repair.
      *
      * @param peerEnd end of the frames that the other end has.
      * @return work done.
      */
     int doWork(final long peerEnd) throws IOException {
         if (wanted != JournalControl.NOT_DAMAGED) {
-            return sendPart();
+            return lane.canSend() ? sendPart() : 0;
         }
         final long damaged = repair.wanted();
         if (damaged == requested
                 || damaged == JournalControl.NOT_DAMAGED
                 || damaged >= peerEnd
-                || control.header().segmentOf(damaged) == refusedSegment) {
+                || control.header().segmentOf(damaged) == refusedSegment
+                || !lane.canSend()) {
             return 0;
         }
         requested = damaged;
-        session.out().begin(new RepairRequestEncoder()).sequence(damaged);
-        session.out().end();
-        session.flush();
+        lane.begin(new RepairRequestEncoder()).sequence(damaged);
+        lane.send();
         return 1;
     }
 
@@ -173,14 +175,12 @@ final class RepairExchange implements AutoCloseable {
         if (found != 0) {
             OffHeap.get(found + sentLength, part, 0, length);
         }
-        session.out()
-                .begin(new RepairPartEncoder())
+        lane.begin(new RepairPartEncoder())
                 .sequence(wanted)
                 .partOffset(sentLength)
                 .putChainHead(chainHead, 0, chainHead.length)
                 .putContent(part, 0, length);
-        session.out().end();
-        session.flush();
+        lane.send();
         sentLength += PART_LENGTH;
         if (length == 0 || sentLength == SealedFrameLayout.LENGTH) {
             wanted = JournalControl.NOT_DAMAGED;

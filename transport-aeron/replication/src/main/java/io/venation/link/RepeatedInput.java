@@ -1,7 +1,5 @@
 package io.venation.link;
 
-import io.venation.aeron.FrameBlockHandler;
-import io.venation.aeron.FrameImage;
 import io.venation.codec.link.BatchDecoder;
 import io.venation.codec.session.FailureCode;
 import io.venation.frame.OffHeap;
@@ -11,16 +9,14 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalReader;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.seal.FrameVerifier;
-import io.venation.seal.ResultCode;
 import io.venation.session.SessionException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.nio.file.Path;
 import org.agrona.CloseHelper;
 
 /**
  * Receives batches in which repeated frames are only receipts. It restores these frames from the earlier ones in the
- * journal, and polls the others, in the order of their sequences. One thread: that of the sink.
+ * journal. One thread: that of the sink.
  */
 final class RepeatedInput implements AutoCloseable {
     /** Reports that the journal does not have the earlier frame, for example because of its retention. */
@@ -33,6 +29,7 @@ final class RepeatedInput implements AutoCloseable {
         }
     }
 
+    private final SinkStream stream;
     private final FrameJournal journal;
     private final JournalReader earlier;
     private final FrameVerifier verifier;
@@ -47,10 +44,11 @@ final class RepeatedInput implements AutoCloseable {
     /** Sequence after the last announced frame. */
     private long end;
 
-    RepeatedInput(final Path directory, final FrameJournal journal, final FrameKernels kernels) {
-        this.journal = journal;
-        earlier = new JournalReader(directory, journal.control(), kernels);
-        verifier = new FrameVerifier(kernels, journal.suite());
+    RepeatedInput(final SinkStream stream, final FrameVerifier verifier, final FrameKernels kernels) {
+        this.stream = stream;
+        this.verifier = verifier;
+        journal = stream.journal();
+        earlier = new JournalReader(stream.directory, journal.control(), kernels);
         end = journal.next();
     }
 
@@ -73,26 +71,25 @@ final class RepeatedInput implements AutoCloseable {
             repeats.next().getReceipt(receipts[i], 0, ReceiptLayout.LENGTH);
             sequences[i] = repeats.sequence();
             originals[i] = repeats.original();
+            if (sequences[i] < (i == 0 ? end - count : sequences[i - 1] + 1) || sequences[i] >= end) {
+                throw LinkProtocol.violation("repeats are not in order");
+            }
         }
     }
 
-    /** Appends some of the announced frames. Returns their number. */
-    int poll(final FrameImage frames, final FrameBlockHandler handler) throws IOException {
-        final long next = journal.next();
-        if (next == end) {
-            return 0;
-        }
-        if (repeatIndex < repeatCount && sequences[repeatIndex] == next) {
-            restore(next);
-            frames.skip(1);
+    /** Appends the repeats that come next. Returns their number. */
+    int restore() throws IOException {
+        final int firstIndex = repeatIndex;
+        while (repeatIndex < repeatCount && sequences[repeatIndex] == journal.next()) {
+            restore(journal.next());
             repeatIndex++;
-            return 1;
         }
-        final long stop = repeatIndex < repeatCount ? Math.min(end, sequences[repeatIndex]) : end;
-        if (stop < next) {
-            throw new SessionException(FailureCode.PROTOCOL_VIOLATION, "repeats are not in order");
-        }
-        return frames.blockPoll(handler, (int) (stop - next));
+        return repeatIndex - firstIndex;
+    }
+
+    /** Returns how many frames must come from the frame stream now. */
+    int expectedCount() {
+        return (int) ((repeatIndex < repeatCount ? sequences[repeatIndex] : end) - journal.next());
     }
 
     private void restore(final long sequence) throws IOException {
@@ -106,11 +103,7 @@ final class RepeatedInput implements AutoCloseable {
         if (verifier.verify(frame, SealedFrameLayout.LENGTH, 1, sequence, true) != 1) {
             throw new MissingOriginalException(sequence); // it is damaged here
         }
-        journal.becomeCopy();
-        final long result = journal.append(frame, SealedFrameLayout.LENGTH, 1);
-        if (result < 0) {
-            throw new IOException(result == ResultCode.DISK_FULL ? "the disk is full" : "the disk has failed");
-        }
+        stream.append(frame, 1);
     }
 
     @Override

@@ -5,11 +5,16 @@ import io.aeron.Counter;
 import io.venation.aeron.SubscriptionCounters;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.PeerStatus;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.SystemEpochClock;
 
 /**
- * Shows the status of a sink as Aeron counters, with type ids from {@link #TYPE_ID}. One thread: that of the {@link
- * LinkSource}.
+ * Shows the status of each sink as Aeron counters, with type ids from {@link #TYPE_ID}. Frames and bytes are sums over the streams of
+ * the sink, and the other values are maxima. One thread: that of the {@link LinkSource}.
  */
 final class SinkCounters implements AutoCloseable {
     /** Type id of the first counter; the others follow. */
@@ -26,39 +31,61 @@ final class SinkCounters implements AutoCloseable {
         "venation link line bytes per second"
     };
 
-    private final Counter[] counters = new Counter[NAMES.length];
+    private final Aeron aeron;
+    private final Map<String, Counter[]> sinks = new HashMap<>();
 
-    SinkCounters(final Aeron aeron, final String sink) {
-        try {
-            for (int i = 0; i < NAMES.length; i++) {
-                counters[i] = aeron.addCounter(TYPE_ID + i, NAMES[i] + ": " + sink);
+    SinkCounters(final Aeron aeron) {
+        this.aeron = aeron;
+    }
+
+    void update(final List<SourceStream> streams) throws IOException {
+        final Map<String, long[]> values = new HashMap<>();
+        for (final SourceStream stream : streams) {
+            for (final Map.Entry<String, PeerStatus> site : stream.sites().entrySet()) {
+                add(values.computeIfAbsent(site.getKey(), _ -> noValues()), stream, site.getValue());
             }
-        } catch (final RuntimeException e) {
-            close();
-            throw e;
+        }
+        for (final String sink : List.copyOf(sinks.keySet())) {
+            if (!values.containsKey(sink)) {
+                CloseHelper.quietCloseAll(sinks.remove(sink));
+            }
+        }
+        values.forEach(this::set);
+    }
+
+    private static long[] noValues() {
+        return new long[] {0, 0, 0, PeerStatus.UNKNOWN, 0, 0, PeerStatus.UNKNOWN, PeerStatus.UNKNOWN};
+    }
+
+    private static void add(final long[] values, final SourceStream stream, final PeerStatus site) throws IOException {
+        final long durable = site.durable();
+        values[0] += durable;
+        values[1] += Math.max(0, stream.control.written() - durable);
+        values[2] =
+                Math.max(values[2], stream.control.ageMs(stream.directory, durable, SystemEpochClock.INSTANCE.time()));
+        values[5] = values[1] * SealedFrameLayout.LENGTH;
+        if (site.isStreaming()) {
+            values[3] = Math.max(values[3], site.roundTripNs());
+            values[4] += site.bytesPerSecond();
+            values[6] = Math.max(values[6], site.lossPpm());
+            values[7] = Math.max(values[7], site.lineBytesPerSecond());
         }
     }
 
-    void set(final PeerStatus status, final long behindFrames, final long behindMs) {
-        final boolean isStreaming = status.isStreaming();
-        set(0, status.durable());
-        set(1, behindFrames);
-        set(2, behindMs);
-        set(3, isStreaming ? status.roundTripNs() : PeerStatus.UNKNOWN);
-        set(4, isStreaming ? status.bytesPerSecond() : 0);
-        set(5, behindFrames * SealedFrameLayout.LENGTH);
-        set(6, isStreaming ? status.lossPpm() : PeerStatus.UNKNOWN);
-        set(7, isStreaming ? status.lineBytesPerSecond() : PeerStatus.UNKNOWN);
-    }
-
-    private void set(final int index, final long value) {
-        if (!counters[index].isClosed()) {
-            counters[index].setRelease(value);
+    private void set(final String sink, final long[] values) {
+        final Counter[] counters = sinks.computeIfAbsent(sink, _ -> new Counter[NAMES.length]);
+        for (int i = 0; i < NAMES.length; i++) {
+            if (counters[i] == null) {
+                counters[i] = aeron.addCounter(TYPE_ID + i, NAMES[i] + ": " + sink);
+            }
+            if (!counters[i].isClosed()) {
+                counters[i].setRelease(values[i]);
+            }
         }
     }
 
     @Override
     public void close() {
-        CloseHelper.quietCloseAll(counters);
+        sinks.values().forEach(CloseHelper::quietCloseAll);
     }
 }

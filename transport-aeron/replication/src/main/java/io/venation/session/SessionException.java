@@ -30,7 +30,7 @@ public final class SessionException extends FrameSourceException {
     }
 
     /** Creates an exception with another message for the peer, which must not learn the details. */
-    SessionException(final FailureCode code, final String message, final String peerMessage) {
+    public SessionException(final FailureCode code, final String message, final String peerMessage) {
         super(message);
         this.code = code;
         this.peerMessage = peerMessage;
@@ -58,7 +58,7 @@ public final class SessionException extends FrameSourceException {
     }
 
     /** Returns the message for the peer. */
-    String peerMessage() {
+    public String peerMessage() {
         return peerMessage;
     }
 

@@ -10,6 +10,7 @@ import io.venation.SmallProfile;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.codec.link.BeatEncoder;
 import io.venation.codec.link.BooleanType;
+import io.venation.codec.link.ContentKind;
 import io.venation.codec.link.DurableEncoder;
 import io.venation.codec.link.FollowReplyEncoder;
 import io.venation.codec.link.FollowRequestEncoder;
@@ -174,7 +175,8 @@ final class HostileLinkTest {
                 .restarts(BooleanType.T)
                 .deduplicates(BooleanType.F)
                 .putStreamId(SegmentHeader.bytes(STREAM), 0, 16)
-                .putName(text, 0, text.length);
+                .putName(text, 0, text.length)
+                .putStream(new byte[0], 0, 0);
     }
 
     private static void durable(final Session session, final long next) {
@@ -322,7 +324,10 @@ final class HostileLinkTest {
                 .segmentFrames(frames)
                 .putStreamId(SegmentHeader.bytes(STREAM), 0, 16)
                 .next(next)
-                .putChainHead(new byte[32], 0, 32);
+                .putChainHead(new byte[32], 0, 32)
+                .suite((short) Suite.DEFAULT.toByte())
+                .content(ContentKind.BYTES)
+                .putStream(new byte[0], 0, 0);
     }
 
     private static Stream<List<Consumer<Session>>> messagesOfSources() {

@@ -692,7 +692,7 @@ final class LinkTest {
         }
     }
 
-    /** Returns the position of the frame stream, which is longer than the control streams. */
+    /** Returns the position of the longest Aeron stream. */
     private long sentBytes() {
         final long[] longest = {0};
         driver.aeron().countersReader().forEach((value, id, label) -> {
@@ -707,7 +707,10 @@ final class LinkTest {
     @Test
     void shouldSendRepeatedFramesOnce() throws Exception {
         write(30);
-        try (LinkSource source = source(origin, 0);
+        try (LinkSource source = new LinkSource(
+                        context().counted(),
+                        SessionEndpoint.at("127.0.0.1", port),
+                        new LinkSource.Options(origin, kept, 0, _ -> null, log::add));
                 LinkSink sink = sink("deduplicated", false)) {
             Turns.until(() -> hasAll(source, "deduplicated"), source, sink);
             firstValue = 20;
@@ -717,7 +720,8 @@ final class LinkTest {
             Turns.until(() -> hasAll(source, "deduplicated"), source, sink);
             write(20);
             Turns.until(() -> hasAll(source, "deduplicated"), source, sink);
-            assertEquals(50 * SealedFrameLayout.STRIDE, sentBytes());
+            assertEquals(50, counter("venation frames sealed: all sessions"));
+            assertTrue(sentBytes() < 2 * SealedFrameLayout.LENGTH, "neither repeats nor zeroes are sent");
         }
         assertSame(origin, folder.resolve("deduplicated"));
         assertTrue(log.stream().noneMatch(line -> line.contains("repeats")), log::toString);

@@ -55,8 +55,14 @@ public final class PageOption {
         return PageServer.open(port, metrics, PageServer.Content.of(spec.qualifiedName(), directory, sources));
     }
 
-    /** Opens the page of a site of a link. */
-    public PageServer openLink(final Path directory, final Metrics.Source streams) throws IOException {
+    /** Opens the page of a site of a link. Each directory has the stream with the name at its index. */
+    public PageServer openLink(final List<Path> directories, final List<String> names, final Metrics.Source streams)
+            throws IOException {
+        final Path directory = directories.getFirst();
+        if (directories.size() > 1) {
+            final LinkStreamsStatus status = new LinkStreamsStatus(directories, names);
+            return open(List.of(streams, status, new CommandMetrics(directory)), status::details, null);
+        }
         return open(
                 List.of(streams, new LinkMetrics(directory), new CommandMetrics(directory)),
                 () -> LinkStatusText.details(directory),

@@ -16,6 +16,7 @@ import io.venation.cli.internal.process.ServeRunner;
 import io.venation.cli.internal.process.Signals;
 import io.venation.journal.PeerStatus;
 import io.venation.link.LinkSink;
+import io.venation.link.LinkSource;
 import io.venation.security.KeyDirectory;
 import io.venation.session.NodeConnections;
 import io.venation.session.SessionContext;
@@ -24,18 +25,25 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** Implements {@code venation link sink}, which copies a stream from its source until it is interrupted. */
+/** Implements {@code venation link sink}, which copies streams from their source until it is interrupted. */
 @Command(
         name = "sink",
-        description = "Copy a stream from `venation link source`. The command connects again after each failure, and"
+        description = "Copy streams from `venation link source`. The command connects again after each failure, and"
                 + " continues after its last frame.",
-        footer = {"", "Example:", "  venation link sink 10.0.0.1:40914 /srv/orders"})
+        footer = {
+            "",
+            "Example:",
+            "  venation link sink 10.0.0.1:40914 /srv/orders --stream orders",
+            "  venation link sink 10.0.0.1:40914 /srv/orders /srv/prices"
+        })
 public final class LinkSinkCommand extends StorageCommand {
     @Parameters(
             index = "0",
@@ -44,10 +52,25 @@ public final class LinkSinkCommand extends StorageCommand {
     private String source;
 
     @Parameters(
-            index = "1",
+            index = "1..*",
+            arity = "1..*",
             paramLabel = "DIR",
-            description = "Directory of the journal. A new or empty one becomes a journal.")
-    private Path directory;
+            description = "Directory of a journal, one for each stream. A new or empty one becomes a journal.")
+    private List<Path> directories;
+
+    @Option(
+            names = "--stream",
+            paramLabel = "NAME",
+            description =
+                    "Name of the stream at the source, once for each DIR. Default for one DIR: the stream that it"
+                            + " has already, or the only one that this site may read. Default for several: the last part of each DIR.")
+    private List<String> streams = new ArrayList<>();
+
+    @Option(
+            names = "--rewind",
+            description = "If the source has taken the stream over and lacks frames of DIR, move them to the journal"
+                    + " DIR/tail-N, and continue from the last common frame. Acts once.")
+    private boolean rewinds;
 
     private String name;
 
@@ -95,8 +118,35 @@ public final class LinkSinkCommand extends StorageCommand {
     @Mixin
     private PageOption pageOption;
 
+    /** Returns the name of the stream for each directory. It is empty if the source chooses. */
+    private List<String> streamNames() {
+        if (streams.isEmpty()) {
+            return directories.size() == 1
+                    ? List.of("")
+                    : directories.stream().map(LinkSource::streamName).toList();
+        }
+        if (streams.size() != directories.size() || streams.contains("")) {
+            throw new ParameterException(
+                    spec().commandLine(), "--stream: give one name for each directory, in the same order");
+        }
+        return streams;
+    }
+
+    private List<LinkSink.Copy> copies(final List<String> names) {
+        final List<LinkSink.Copy> copies = new ArrayList<>();
+        for (int i = 0; i < names.size(); i++) {
+            copies.add(new LinkSink.Copy(
+                    names.get(i),
+                    rewinds,
+                    new LinkSink.Options(
+                            directories.get(i), name, restarts, deduplicates, keep.retention(), console()::error)));
+        }
+        return copies;
+    }
+
     @Override
     protected int run() throws IOException {
+        final List<String> names = streamNames();
         if (name == null) {
             final Path file = Path.of("/proc/sys/kernel/hostname"); // needs no name service
             name(
@@ -110,7 +160,7 @@ public final class LinkSinkCommand extends StorageCommand {
         Signals.defer();
         try (EmbeddedDriver driver = EmbeddedDriver.launch();
                 NodeConnections nodes = NetworkOption.connections(driver, keys);
-                PageServer page = pageOption.openLink(directory, new CounterMetrics(driver.aeron()))) {
+                PageServer page = pageOption.openLink(directories, names, new CounterMetrics(driver.aeron()))) {
             return ServeRunner.run(
                     new LinkSink(
                             SessionContext.of(driver.aeron(), kernels(), nodes).counted(),
@@ -121,11 +171,14 @@ public final class LinkSinkCommand extends StorageCommand {
                                             Long.MAX_VALUE,
                                             receivePort.port())
                                     .of(address.node()),
-                            new LinkSink.Options(
-                                    directory, name, restarts, deduplicates, keep.retention(), console()::error)),
+                            copies(names)),
                     driver.newIdleStrategy(),
                     console(),
-                    "copying " + address.text() + " to " + directory + " until interrupted" + page.greeting());
+                    "copying " + address.text() + " to "
+                            + (directories.size() == 1 ? directories.getFirst() : directories.size() + " directories")
+                            + " until interrupted" + page.greeting());
+        } catch (final IllegalArgumentException e) {
+            throw new ParameterException(spec().commandLine(), e.getMessage(), e);
         } catch (final AeronException e) {
             throw new CommandFailure(e.getMessage(), e);
         }

@@ -21,23 +21,27 @@ import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
-/** Implements {@code venation link source}, which sends a stream to its sinks until it is interrupted. */
+/** Implements {@code venation link source}, which sends streams to their sinks until it is interrupted. */
 @Command(
         name = "source",
         description =
-                "Send a stream to up to 64 processes of `venation link sink`. Another process may write to it meanwhile.",
-        footer = {"", "Example:", "  venation link source /srv/orders --listen 10.0.0.1:40914 --keep 7d"})
+                "Send streams to up to 64 processes of `venation link sink`. Other processes may write meanwhile.",
+        footer = {"", "Example:", "  venation link source /srv/orders /srv/prices --listen 10.0.0.1:40914 --keep 7d"})
 public final class LinkSourceCommand extends StorageCommand {
     @Parameters(
-            index = "0",
+            index = "0..*",
+            arity = "1..*",
             paramLabel = "DIR",
-            description = "Directory of the journal. A new or empty one becomes a journal.")
-    private Path directory;
+            description =
+                    "Directory of a journal. Its last part is the name of the stream. A new or empty one becomes a journal.")
+    private List<Path> directories;
 
     @Option(
             names = "--listen",
@@ -72,17 +76,29 @@ public final class LinkSourceCommand extends StorageCommand {
         Signals.defer();
         try (EmbeddedDriver driver = EmbeddedDriver.launch(line.options(), EmbeddedDriver.LOCAL_SILENCE_NS);
                 NodeConnections nodes = NetworkOption.connections(driver, keys);
-                PageServer page = pageOption.openLink(directory, new CounterMetrics(driver.aeron()))) {
+                PageServer page = pageOption.openLink(
+                        directories,
+                        directories.stream().map(LinkSource::streamName).toList(),
+                        new CounterMetrics(driver.aeron()))) {
             return ServeRunner.run(
                     new LinkSource(
                             SessionContext.of(driver.aeron(), kernels(), nodes).counted(),
                             endpoint,
-                            new LinkSource.Options(
-                                    directory, keep.retention(), mtu.bytes(), driver::lineStatus, console()::error)),
+                            directories.stream()
+                                    .map(directory -> new LinkSource.Options(
+                                            directory,
+                                            keep.retention(),
+                                            mtu.bytes(),
+                                            driver::lineStatus,
+                                            console()::error))
+                                    .toList()),
                     driver.newIdleStrategy(),
                     console(),
-                    "sending " + directory + " from " + listen.text() + NetworkOption.trusted("to", keys)
-                            + " until interrupted" + page.greeting());
+                    "sending " + (directories.size() == 1 ? directories.getFirst() : directories.size() + " streams")
+                            + " from " + listen.text() + NetworkOption.trusted("to", keys) + " until interrupted"
+                            + page.greeting());
+        } catch (final IllegalArgumentException e) {
+            throw new ParameterException(spec().commandLine(), e.getMessage(), e);
         } catch (final AeronException e) {
             throw new CommandFailure(e.getMessage(), e);
         }

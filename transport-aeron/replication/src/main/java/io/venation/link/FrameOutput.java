@@ -1,0 +1,111 @@
+package io.venation.link;
+
+import io.aeron.ExclusivePublication;
+import io.aeron.Publication;
+import io.venation.aeron.StreamTotals;
+import io.venation.frame.OffHeap;
+import io.venation.frame.SealedFrameLayout;
+import io.venation.journal.JournalReader;
+import io.venation.seal.internal.ShortFrames;
+import io.venation.session.Session;
+import java.lang.foreign.Arena;
+import java.nio.ByteOrder;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Writes the frame stream of a session, one batch at a time. Each frame is short and follows a {@link FramePrefix}. For an old peer,
+ * each frame is whole and is one Aeron message.
+ *
+ * <p>One thread: that of the session. Allocates nothing.
+ */
+final class FrameOutput implements AutoCloseable {
+    private static final int CAPACITY = JournalReader.BATCH_LIMIT * (FramePrefix.LENGTH + SealedFrameLayout.LENGTH);
+    /** The shortest terms allow messages of this length. */
+    private static final int MESSAGE_LIMIT = 65_536;
+
+    private final Session session;
+    private final ExclusivePublication publication;
+    private final StreamTotals totals;
+    private final boolean isWhole;
+    private final int messageLength;
+    private final Arena arena = Arena.ofShared();
+    private final UnsafeBuffer buffer =
+            new UnsafeBuffer(arena.allocate(CAPACITY, 64).address(), CAPACITY);
+
+    private int sentOffset;
+    private int endOffset;
+    /** Aeron's window while no byte waits for the network. */
+    private long emptyWindow;
+
+    private long queueLimit = Long.MAX_VALUE;
+    private boolean isFree;
+
+    FrameOutput(final Session session, final boolean isWhole, final StreamTotals totals) {
+        this.session = session;
+        this.isWhole = isWhole;
+        this.totals = totals;
+        publication = session.framePublication();
+        messageLength =
+                isWhole ? SealedFrameLayout.LENGTH : MESSAGE_LIMIT - MESSAGE_LIMIT % publication.maxPayloadLength();
+    }
+
+    /** Limits the bytes that wait in Aeron's terms, because the next frame of each other lane waits behind them. */
+    void queueLimit(final long bytes) {
+        queueLimit = bytes;
+    }
+
+    /** Returns whether a batch can begin. Only {@link #flush} changes the result, so no lane overtakes one that had to wait. */
+    boolean isFree() {
+        return isFree;
+    }
+
+    /** Adds a sealed frame to the batch. Returns its bytes in the stream. */
+    int add(final int lane, final long address) {
+        // A damaged length can have any value. The sink rejects such a frame.
+        final int shortLength =
+                Math.clamp(ShortFrames.length(address), SealedFrameLayout.FRAME_OFFSET, SealedFrameLayout.LENGTH);
+        final int length = isWhole ? SealedFrameLayout.LENGTH : shortLength;
+        if (!isWhole) {
+            buffer.putLong(endOffset, FramePrefix.of(lane, length), ByteOrder.LITTLE_ENDIAN);
+            endOffset += FramePrefix.LENGTH;
+        }
+        OffHeap.copy(address, buffer.addressOffset() + endOffset, length);
+        endOffset += length;
+        if (totals != null) {
+            totals.countSent(1, shortLength - SealedFrameLayout.FRAME_OFFSET);
+        }
+        return length;
+    }
+
+    /** Offers the rest of the batch. Returns the work done. */
+    int flush() {
+        isFree = false;
+        int work = 0;
+        while (sentOffset < endOffset) {
+            final int length = Math.min(messageLength, endOffset - sentOffset);
+            final long result = publication.offer(buffer, sentOffset, length);
+            if (result >= 0) {
+                sentOffset += length;
+                work++;
+            } else if (result == Publication.BACK_PRESSURED) {
+                if (totals != null) {
+                    totals.countBackPressure();
+                }
+                return work;
+            } else if (result != Publication.ADMIN_ACTION) {
+                throw session.gone();
+            }
+        }
+        sentOffset = 0;
+        endOffset = 0;
+        final long window = publication.availableWindow();
+        emptyWindow = Math.max(emptyWindow, window);
+        isFree = emptyWindow - window <= queueLimit;
+        return work;
+    }
+
+    @Override
+    public void close() {
+        arena.close();
+    }
+}
