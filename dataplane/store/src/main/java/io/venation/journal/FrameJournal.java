@@ -3,10 +3,12 @@ package io.venation.journal;
 import io.venation.frame.OwnerThread;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
+import io.venation.hashing.Kernels;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptChain;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
+import io.venation.seal.FrameVerifier;
 import io.venation.seal.ResultCode;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
@@ -450,7 +452,7 @@ public final class FrameJournal implements AutoCloseable {
      * Forces all appended frames to disk. Any thread.
      *
      * @return the number of frames that this call has made durable.
-     * @throws IOException if the disk fails. The next call writes these frames again.
+     * @throws IOException if the disk fails. The next call writes these frames again, and fails if the system has lost one.
      */
     public long force() throws IOException {
         synchronized (forceLock) {
@@ -465,12 +467,24 @@ public final class FrameJournal implements AutoCloseable {
             }
             if (mustRewrite) {
                 segment.rewrite(durable, end);
+                requireValid(durable, end);
             }
             mustRewrite = true;
             segment.force(files);
             mustRewrite = false;
             control.durable(end, forcedHead);
             return end - durable;
+        }
+    }
+
+    /** If the system has evicted the pages of a failed force, the rewrite has copied the old content of the disk. */
+    private void requireValid(final long from, final long end) throws IOException {
+        final FrameKernels own = Kernels.select(); // the others belong to the appending thread
+        try (JournalReader reader = new JournalReader(directory, control, own)) {
+            final long next = reader.validEnd(new FrameVerifier(own, suite()), from, end);
+            if (next < end) {
+                throw segment.lost(next);
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptChain;
 import io.venation.receipt.ReceiptIds;
 import io.venation.receipt.ReceiptLayout;
+import io.venation.seal.FrameVerifier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -86,6 +87,20 @@ public final class JournalReader implements AutoCloseable {
         }
         final int count = segment.read(sequence, storedCount(sequence, end, BATCH_LIMIT), frames);
         return count == 0 ? NOT_KEPT : count;
+    }
+
+    /** Returns the first missing or damaged frame of a range, or a sequence ≥ {@code end} if there is none. */
+    long validEnd(final FrameVerifier verifier, final long from, final long end) throws IOException {
+        long next = from;
+        for (int count = read(next, end); count > 0; count = read(next, end)) {
+            final long good = verifier.verify(address(), SealedFrameLayout.LENGTH, count, next, true);
+            final int goodCount = Long.numberOfTrailingZeros(~good);
+            next += goodCount;
+            if (goodCount < count) {
+                break;
+            }
+        }
+        return next;
     }
 
     /** Returns how many adjacent frames to read from the open segment. */

@@ -409,20 +409,8 @@ public final class JournalRepair implements AutoCloseable {
      */
     public long nextDamaged(final long from) throws IOException {
         final long end = reader.segmentEnd(from);
-        long next = from;
-        while (next < end) {
-            final int count = reader.read(next, end);
-            if (count == JournalReader.NOT_KEPT) {
-                return next;
-            }
-            final long good = verifier.verify(reader.address(), SealedFrameLayout.LENGTH, count, next, true);
-            final int goodCount = Long.numberOfTrailingZeros(~good);
-            next += goodCount;
-            if (goodCount < count) {
-                return next;
-            }
-        }
-        return JournalControl.NOT_DAMAGED;
+        final long next = reader.validEnd(verifier, from, end);
+        return next < end ? next : JournalControl.NOT_DAMAGED;
     }
 
     /** Closes the files. */

@@ -6,7 +6,6 @@ import io.venation.journal.internal.FrameEntry;
 import io.venation.receipt.ReceiptIds;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
-import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -218,9 +217,7 @@ final class PackedSegment extends Segment {
     private long requirePlace(final long sequence) throws IOException {
         final long place = place(sequence);
         if (place == UNKNOWN) {
-            throw new StoreException(
-                    path,
-                    "the disk has lost frame " + (sequence - 1) + ". Check the disk, and start the command again");
+            throw lost(sequence - 1);
         }
         return place;
     }

@@ -55,7 +55,8 @@ public record Retention(long bytes, long ageMs) {
             control.first(Math.max(control.first(), segments[i + 1])); // another process may delete segments too
             Files.deleteIfExists(path);
         }
-        SegmentFiles.delete(directory, SegmentFiles.HEADS_PREFIX, 0, control.first()); // also those left by a kill
+        final long firstSegment = control.header().segmentOf(control.first()); // a saved tail starts inside it
+        SegmentFiles.delete(directory, SegmentFiles.HEADS_PREFIX, 0, firstSegment); // also those left by a kill
         JournalGap.delete(directory, 0, control.first());
     }
 

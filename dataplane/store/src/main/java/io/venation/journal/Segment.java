@@ -1,5 +1,6 @@
 package io.venation.journal;
 
+import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -58,6 +59,7 @@ abstract sealed class Segment implements AutoCloseable permits PaddedSegment, Pa
         } catch (final IOException e) {
             segment.close();
             Files.deleteIfExists(segment.path);
+            control.onFilesReplaced(); // a reader can have opened the file for its header
             throw e;
         }
     }
@@ -104,6 +106,11 @@ abstract sealed class Segment implements AutoCloseable permits PaddedSegment, Pa
 
     /** Replaces a frame for which the segment {@linkplain #hasRoom has room}. Replace a range in ascending order. */
     abstract void replace(long sequence, long address) throws IOException;
+
+    final StoreException lost(final long sequence) {
+        return new StoreException(
+                path, "the disk has lost frame " + sequence + ". Check the disk, and start the command again");
+    }
 
     final void force(final StoreFiles files) throws IOException {
         files.force(path, channel);

@@ -1,6 +1,5 @@
 package io.venation.journal;
 
-import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.receipt.Digest;
 import io.venation.seal.FrameVerifier;
@@ -139,20 +138,7 @@ final class TailRecovery {
         }
         final FrameVerifier verifier =
                 new FrameVerifier(kernels, control.header().suite());
-        long next = Math.min(end, Math.max(first, durable));
-        while (next < end) {
-            final int count = reader.read(next, end);
-            if (count == JournalReader.NOT_KEPT) {
-                break;
-            }
-            final long good = verifier.verify(reader.address(), SealedFrameLayout.LENGTH, count, next, true);
-            final int goodCount = Long.numberOfTrailingZeros(~good);
-            next += goodCount;
-            if (goodCount < count) {
-                break;
-            }
-        }
-        return next;
+        return reader.validEnd(verifier, Math.min(end, Math.max(first, durable)), end);
     }
 
     /**

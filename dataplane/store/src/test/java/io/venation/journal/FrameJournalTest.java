@@ -662,6 +662,59 @@ class FrameJournalTest {
         assertTrue(SegmentFiles.modifiedMs(directory(), 0) > 1_000);
     }
 
+    /** Linux can evict the pages of a failed force. A read then returns what the disk had before. */
+    @Test
+    void shouldNotConfirmAFrameThatAFailedForceHasDropped() throws Exception {
+        final PowerLoss files = new PowerLoss(Files.createDirectories(directory()));
+        final FrameJournal journal = create(files);
+        frames.append(journal, 2);
+        files.failAt(0);
+        assertThrows(IOException.class, journal::force);
+        files.failAt(1);
+        assertEquals(2, journal.force());
+
+        frames.append(journal, 3);
+        assertThrows(IOException.class, journal::force);
+        final FrameLocation dropped = FrameLocation.of(directory(), 3);
+        try (RandomAccessFile file = new RandomAccessFile(dropped.file().toFile(), "rw")) {
+            file.seek(dropped.payloadOffset());
+            file.write(new byte[dropped.payloadLength()]);
+        }
+        files.failAt(Integer.MAX_VALUE);
+        assertThrows(StoreException.class, journal::force);
+        assertEquals(2, journal.control().durable());
+        assertThrows(StoreException.class, journal::close);
+        open(false).close();
+        frames.check(directory(), 0, 3);
+    }
+
+    @Test
+    void shouldReadASegmentWhoseFirstFileWasDropped() throws Exception {
+        final int next = NumberedFrames.SEGMENT_FRAMES;
+        create().close();
+        try (JournalControl control = JournalControl.open(directory());
+                JournalReader reader = new JournalReader(directory(), control, frames.kernels)) {
+            final StoreFiles files = new StoreFiles() {
+                private boolean hasFailed;
+
+                @Override
+                public void force(final Path path, final FileChannel channel) throws IOException {
+                    if (!hasFailed && path.equals(SegmentFiles.path(directory(), next))) {
+                        hasFailed = true;
+                        assertEquals(control.durablePosition().chainHead(), reader.chainHead(next));
+                        throw new IOException("the disk has failed");
+                    }
+                }
+            };
+            try (FrameJournal journal =
+                    FrameJournal.open(directory(), frames.kernels, SystemEpochClock.INSTANCE, false, files)) {
+                assertEquals(ResultCode.DISK_FAILED, frames.append(journal, next + 1));
+                assertEquals(next + 1, frames.append(journal, 1));
+            }
+            assertEquals(1, reader.read(next, next + 1));
+        }
+    }
+
     @Test
     void shouldNameItsFilesAlikeInEveryLocale() throws Exception {
         final Locale before = Locale.getDefault(Locale.Category.FORMAT);

@@ -149,6 +149,19 @@ final class JournalRewindTest {
     }
 
     @Test
+    void shouldKeepTheSignaturesOfATailUntilItsSegmentIsDropped() throws IOException {
+        final Path directory = create("journal");
+        recover(directory, takeOver(directory, FORK));
+        final Path tail = SavedTail.path(directory, 1);
+        try (JournalControl control = JournalControl.open(tail)) {
+            new Retention(1L << 30, Long.MAX_VALUE).apply(tail, control, 1, 1);
+            assertTrue(Files.exists(SegmentFiles.headsPath(tail, 8)));
+            new Retention(1, Long.MAX_VALUE).apply(tail, control, 1, 1);
+            assertFalse(Files.exists(SegmentFiles.headsPath(tail, 8)));
+        }
+    }
+
+    @Test
     void shouldRecordRepeatedFailovers() throws IOException {
         final Path directory = create("journal");
         try (FrameJournal journal = frames.open(directory, true)) {
