@@ -2,18 +2,60 @@ package io.venation.link;
 
 import io.venation.hashing.Kernels;
 import io.venation.journal.Retention;
+import io.venation.message.MessageHandler;
+import io.venation.seal.ResultCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Contains the example of docs/guides/link.md: writes to a stream and reads it. */
+/** Contains the examples of the guides on links. */
 final class LinkExample {
     private LinkExample() {}
+
+    static void writeOnce(final Path directory, final List<String> orders) throws IOException {
+        // begin
+        try (LinkMessageWriter writer =
+                LinkMessageWriter.open(directory, new Acknowledgement.Durable(), Retention.ALL)) {
+            final IdleStrategy idle = new BackoffIdleStrategy();
+            for (int i = (int) writer.recoveredPosition() + 1; i < orders.size(); i++) {
+                final UnsafeBuffer order = new UnsafeBuffer(orders.get(i).getBytes(StandardCharsets.UTF_8));
+                long ticket;
+                while ((ticket = writer.offer(order, 0, order.capacity(), i)) == ResultCode.BACK_PRESSURED) {
+                    idle.idle();
+                }
+                if (ticket < 0) {
+                    throw new IOException("order " + i + " was refused with code " + ticket);
+                }
+            }
+        } // close() makes all accepted messages durable, or throws
+        // end
+    }
+
+    static List<String> consume(final Path directory) throws IOException {
+        final List<String> orders = new ArrayList<>();
+        // begin
+        try (LinkConsumer billing = LinkConsumer.open(directory, "billing")) {
+            final LinkMessageReader reader = billing.messages();
+            final MessageHandler handler = (buffer, offset, length, header) ->
+                    orders.add(header.number() + ": " + buffer.getStringWithoutLengthUtf8(offset, length));
+            int count;
+            while ((count = reader.poll(handler, 10_000)) > 0) {
+                billing.commit(); // after the results are stored
+            }
+            if (count < 0) {
+                throw new IOException("message " + reader.next() + " cannot be read, code " + count);
+            }
+        }
+        // end
+        return orders;
+    }
 
     static List<String> writeAndRead(final Path directory) throws IOException {
         final List<String> orders = new ArrayList<>();

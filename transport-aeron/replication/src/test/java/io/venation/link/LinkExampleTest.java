@@ -1,12 +1,10 @@
 package io.venation.link;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,11 +23,26 @@ final class LinkExampleTest {
     @Test
     void shouldShowTheExampleThatCompiles() throws Exception {
         final String source = Files.readString(Path.of("src/test/java/io/venation/link/LinkExample.java"));
-        final Matcher shown = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(ROOT.resolve("docs/guides/link.md")));
-        assertTrue(shown.find());
-        final String compiled = source.substring(source.indexOf("// begin\n") + 9, source.indexOf("        // end"));
-        assertEquals(
-                compiled.stripTrailing().stripIndent().strip(), shown.group(1).strip());
+        final String guides = Files.readString(ROOT.resolve("docs/guides/link-messages.md"))
+                + Files.readString(ROOT.resolve("docs/guides/link.md"));
+        final List<String> shown = blocks("```java\n(.*?)```", guides);
+        assertEquals(3, shown.size());
+        assertEquals(blocks("// begin\n(.*?)// end", source), shown);
+    }
+
+    private static List<String> blocks(final String pattern, final String text) {
+        return Pattern.compile(pattern, Pattern.DOTALL)
+                .matcher(text)
+                .results()
+                .map(block -> block.group(1).stripTrailing().stripIndent())
+                .toList();
+    }
+
+    @Test
+    void shouldWriteAndConsumeEachMessageOnce() throws Exception {
+        LinkExample.writeOnce(folder, List.of("tea"));
+        assertEquals(List.of("0: tea"), LinkExample.consume(folder));
+        LinkExample.writeOnce(folder, List.of("tea", "milk"));
+        assertEquals(List.of("1: milk"), LinkExample.consume(folder));
     }
 }

@@ -31,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -215,6 +217,23 @@ final class LinkMessagesCommandTest {
         final CommandRun read = run("read", "");
         assertEnds(1, "(the next intact message is 2). Then continue with --from 1", read);
         assertEquals("a\nc\n", read.out() + out("read --from 2"));
+    }
+
+    @Test
+    void shouldPrintWhatTheGuideShows() throws IOException {
+        final Matcher command = Pattern.compile("\\$ (?:printf '(.*)' \\| )?venation (.*)\n((?:[^$`].*\n)*)")
+                .matcher(
+                        Files.readString(Path.of(System.getProperty("venation.root"), "docs/guides/link-messages.md")));
+        int count = 0;
+        for (; command.find(); count++) {
+            final String input =
+                    command.group(1) == null ? "" : command.group(1).translateEscapes();
+            final CommandRun run = CommandRun.withInput(
+                    input.getBytes(ISO_8859_1),
+                    command.group(2).replace("/srv", directory.toString()).split(" ", -1));
+            assertEquals(command.group(3), run.out() + run.err());
+        }
+        assertEquals(9, count);
     }
 
     @Test
