@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
+import io.venation.journal.JournalControl;
 import io.venation.journal.SegmentFiles;
+import io.venation.journal.internal.FrameLocation;
+import java.io.RandomAccessFile;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -102,6 +105,33 @@ final class KeyedServicesTest {
                 source.interrupt();
             }
             sink.interrupt();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldProveAMessageAndRepairTheLastFrameForTheNextWriter() throws Exception {
+        final byte[] lines = {'a', '\n', 'b', 'c', '\n'};
+        final String[] write = {"link", "write", path("orders"), "--lines", "--acknowledge", "replicated=1"};
+        try (Threaded source = source();
+                Threaded sink = client.serve("link", "sink", "site-a", path("copy"))) {
+            assertEquals(0, CommandRun.withInput(lines, write).exitCode());
+            sink.waitFor(() -> CommandRun.of("link", "prove", path("copy"), "1").exitCode() == 0);
+            final CommandRun inspected = CommandRun.withInput(
+                    CommandRun.of("link", "prove", path("copy"), "1").outBytes(), "inspect", "-");
+            assertTrue(inspected.out().matches("(?s)message 1 of stream \\S+: 2 bytes.*"), inspected::toString);
+
+            try (JournalControl control = JournalControl.open(folder.resolve("orders"))) {
+                final FrameLocation last = FrameLocation.of(folder.resolve("orders"), control.written() - 1);
+                try (RandomAccessFile file = new RandomAccessFile(last.file().toFile(), "rw")) {
+                    file.seek(last.payloadOffset());
+                    file.write(0);
+                }
+            }
+            source.waitFor(() -> CommandRun.withInput(lines, write).exitCode() == 0);
+            assertEquals(
+                    "a\nbc\na\nbc\n",
+                    CommandRun.of("link", "read", path("orders")).out());
         }
     }
 

@@ -298,8 +298,7 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
     private boolean writeBacklog() {
         outlet.retryNow();
         long workedNs = System.nanoTime();
-        boolean hasBacklog = sender.hasBacklog();
-        for (; hasBacklog; hasBacklog = sender.hasBacklog()) {
+        while (sender.hasBacklog()) {
             if (sender.doWork() > 0) {
                 workedNs = System.nanoTime();
             } else if (outlet.state() < 0 || System.nanoTime() - workedNs > CLAIM_TIMEOUT_NS) {
@@ -308,6 +307,6 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
                 LockSupport.parkNanos(CLAIM_PAUSE_NS);
             }
         }
-        return sender.stop() || !hasBacklog; // an offer that is being refused can still appear in the queue
+        return sender.stop();
     }
 }

@@ -6,6 +6,9 @@
  *                               ◄── Durable: next sequence and chain head ──┘
  * </pre>
  *
+ * <p>For messages, {@link io.venation.link.LinkMessageWriter} and {@link io.venation.link.LinkMessageReader} are the two ends.
+ * {@link io.venation.link.LinkConsumer} keeps the position of a reader.
+ *
  * <p>A frame is sealed once, when it is written. All copies of the journal have equal segments. The sink connects, names
  * its position and the head of its receipt chain, and gets all later frames. So the same request starts a new copy,
  * continues after an interruption, and detects another history.

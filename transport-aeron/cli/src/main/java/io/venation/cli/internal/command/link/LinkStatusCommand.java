@@ -125,7 +125,7 @@ public final class LinkStatusCommand extends StorageCommand {
         final long frames = Math.max(0, control.written() - peer.durable());
         return frames == 0
                 ? "0 frames"
-                : Amount.frames(frames) + ", " + Amount.of(frames * SealedFrameLayout.LENGTH) + ", "
+                : Amount.frames(frames) + ", up to " + Amount.of(frames * SealedFrameLayout.LENGTH) + ", "
                         + LinkStatusText.duration(control.ageMs(directory, peer.durable(), nowMs));
     }
 

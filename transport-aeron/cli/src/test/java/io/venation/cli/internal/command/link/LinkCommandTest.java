@@ -225,8 +225,8 @@ final class LinkCommandTest {
             assertTrue(
                     status.out()
                             .matches(
-                                    "(?s).*site-b +streaming +1 +2 frames, 24.9 kB, \\d+ m?s +81.0 ms, 0.1 % lost, 96 of 101"
-                                            + " Mbit/s\nsite-c +unreachable +0 +3 frames, 37.3 kB, \\d+ m?s +no answer since .*"),
+                                    "(?s).*site-b +streaming +1 +2 frames, up to 24.9 kB, \\d+ m?s +81.0 ms, 0.1 % lost, 96 of 101"
+                                            + " Mbit/s\nsite-c +unreachable +0 +3 frames, up to 37.3 kB, \\d+ m?s +no answer since .*"),
                     status::toString);
             final Map<String, Object> json =
                     JSON.std.mapFrom(link("status", journal(), "--json").out());

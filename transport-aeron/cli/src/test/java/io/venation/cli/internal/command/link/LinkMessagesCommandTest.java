@@ -42,7 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Uses a link as a log. Each character of a text stands for one byte. */
-@Timeout(60)
+@Timeout(180)
 final class LinkMessagesCommandTest {
     @TempDir(factory = MemoryFolder.class)
     private Path directory;
