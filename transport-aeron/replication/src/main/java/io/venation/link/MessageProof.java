@@ -78,7 +78,13 @@ public record MessageProof(UUID streamId, long number, long timeMs, ByteBuffer d
             if (chainHead == null) {
                 throw new StoreException(directory, "message " + number + " has just been deleted");
             }
-            return encode(number, chainHead, frames);
+            final byte[] proof = encode(number, chainHead, frames);
+            try {
+                check(proof, kernels);
+            } catch (final IllegalArgumentException e) {
+                throw new StoreException(directory, "message " + number + " has no proof: " + e.getMessage());
+            }
+            return proof;
         }
     }
 
@@ -145,6 +151,7 @@ public record MessageProof(UUID streamId, long number, long timeMs, ByteBuffer d
         private final ReceiptChain chain;
         private final MessageDecoder decoder;
         private SignedHead lastHead;
+        private List<FrameProof.Signer> nodes;
         private boolean spansSegments;
         private MessageProof proven;
 
@@ -162,6 +169,12 @@ public record MessageProof(UUID streamId, long number, long timeMs, ByteBuffer d
             final long frame = sealed.addressOffset() + SealedFrameLayout.FRAME_OFFSET;
             final long receipt = sealed.addressOffset() + SealedFrameLayout.RECEIPT_OFFSET;
             requireHistory(opened.head(), proof.sequence());
+            // A sink can start at a later segment, with a chain head that it was given.
+            nodes = proof.nodes().stream()
+                    .filter(node -> nodes == null
+                            || nodes.stream().anyMatch(earlier -> earlier.id().equals(node.id())))
+                    .toList();
+            FrameProof.require(!nodes.isEmpty(), "no node has signed all its frames");
             chain.append(receipt, ReceiptLayout.LENGTH, 1);
             delivery.begin(
                     (buffer, offset, length, header) -> {
@@ -172,7 +185,7 @@ public record MessageProof(UUID streamId, long number, long timeMs, ByteBuffer d
                                 header.number(),
                                 header.timeMs(),
                                 ByteBuffer.wrap(data).asReadOnlyBuffer(),
-                                proof.nodes());
+                                nodes);
                     },
                     1);
             decoder.decode(frame, receipt);

@@ -34,6 +34,8 @@ final class MessageProofTest {
     @TempDir
     private Path folder;
 
+    private String keys = "keys";
+
     private static byte[] data(final long seed, final int length) {
         final byte[] bytes = new byte[length];
         new Random(seed).nextBytes(bytes);
@@ -55,9 +57,14 @@ final class MessageProofTest {
                 assertTrue(writer.offer(new UnsafeBuffer(data(seed, length)), 0, length) > 0);
             }
         }
+        sign(journal);
+        return journal;
+    }
+
+    private void sign(final Path journal) throws Exception {
         try (JournalControl control = JournalControl.open(journal);
                 HeadSigner signer = new HeadSigner(
-                        new KeyDirectory(folder.resolve("keys"), new char[0]),
+                        new KeyDirectory(folder.resolve(keys), new char[0]),
                         Kernels.select(),
                         SystemNanoClock.INSTANCE,
                         journal,
@@ -66,7 +73,6 @@ final class MessageProofTest {
                         Runnable::run)) {
             Turns.until(() -> signer.signedCount() == (control.durable() + 3) / 4, Turns.of(signer::doWork));
         }
-        return journal;
     }
 
     private static String refusal(final byte[] proof) {
@@ -109,6 +115,25 @@ final class MessageProofTest {
             refusal(Arrays.copyOf(proof, offset));
         }
         refusal(Arrays.copyOf(proof, proof.length + 1));
+    }
+
+    @Test
+    void shouldNameOnlyNodesThatHaveSignedAllFrames() throws Exception {
+        final Path journal = history(1, 60_000);
+        final List<byte[]> frames = new ArrayList<>(FrameProof.make(journal, 0, 3, Kernels.select()));
+        keys = "other";
+        sign(journal);
+        assertEquals(
+                2,
+                MessageProof.check(MessageProof.make(journal, 0, Kernels.select()), Kernels.select())
+                        .nodes()
+                        .size());
+        frames.add(FrameProof.make(journal, 4, Kernels.select()));
+        assertEquals(
+                1,
+                MessageProof.check(MessageProof.encode(0, SegmentHeader.NO_HEAD, frames), Kernels.select())
+                        .nodes()
+                        .size());
     }
 
     @ParameterizedTest

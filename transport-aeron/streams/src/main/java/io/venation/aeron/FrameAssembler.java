@@ -30,9 +30,12 @@ final class FrameAssembler {
     private int partialLength = -1;
 
     private final boolean acceptsShortFrames;
+    /** A late subscriber of messages can start inside a frame, which is no loss. */
+    private boolean isJoining;
 
     FrameAssembler(final boolean acceptsShortFrames) {
         this.acceptsShortFrames = acceptsShortFrames;
+        isJoining = acceptsShortFrames;
     }
 
     /**
@@ -64,6 +67,9 @@ final class FrameAssembler {
                 brokenPositions[brokenCount++] = positions[frameCount];
             }
             partialLength = 0;
+            isJoining = false;
+        } else if (isJoining) {
+            return;
         }
         if (partialLength < 0 || partialLength + length > SealedFrameLayout.LENGTH) {
             partialLength = -1;

@@ -115,18 +115,19 @@ public final class FrameSubscription implements AutoCloseable {
 
     private int pollLeaving(final Poller poller, final RejectHandler rejects, final int limit) {
         int count = 0;
-        while (!leaving.isEmpty() && count < limit) {
-            final FrameImage image = leaving.getFirst();
+        int index = 0;
+        while (index < leaving.size() && count < limit) {
+            final FrameImage image = leaving.get(index);
             final int polled = image.isDrained() ? 0 : poller.poll(image, limit - count);
             if (image.isDrained()) {
-                leaving.removeFirst();
+                leaving.remove(index);
                 try {
                     count += poller.end(image, rejects);
                 } finally {
                     image.close();
                 }
             } else if (polled == 0) {
-                break;
+                index++; // it can be waiting for a later session
             }
             count += polled;
         }

@@ -267,7 +267,7 @@ public final class LatticePlane implements AutoCloseable {
                 hasMessages ? VerifyMode.EAGER : context.verifyMode(),
                 hasMessages ? FrameImage.Intake.SHORT : intake,
                 false,
-                context.requiresContinuity(),
+                !hasMessages && context.requiresContinuity(), // the decoder checks the numbers of messages
                 FrameVerifier.ANY_SEQUENCE,
                 counters,
                 pool);
@@ -361,9 +361,21 @@ public final class LatticePlane implements AutoCloseable {
         CloseHelper.closeAll(context.errorHandler(), messagePublications);
         sending.close();
         awaitDrained();
+        reportUnread();
         CloseHelper.quietCloseAll(publications);
         EmbeddedDriver.closeClient(aeron);
         CloseHelper.quietClose(driver);
+    }
+
+    /** Messages in the terms of an external driver outlast this plane. */
+    private void reportUnread() {
+        for (final MessagePublication publication : messagePublications) {
+            if (driver != null && !isDrained(publication)) {
+                context.errorHandler()
+                        .onError(new IllegalStateException("streamId=" + publication.streamId()
+                                + ": closed before a subscriber had all messages. Raise closeTimeoutNs"));
+            }
+        }
     }
 
     private void awaitDrained() {

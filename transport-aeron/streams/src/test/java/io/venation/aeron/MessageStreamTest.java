@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.aeron.ExclusivePublication;
+import io.aeron.logbuffer.BufferClaim;
+import io.aeron.logbuffer.FrameDescriptor;
 import io.venation.frame.OffHeap;
+import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.Kernels;
 import io.venation.message.MessageClaim;
 import io.venation.message.MessageHandler;
@@ -14,6 +17,7 @@ import io.venation.message.MessageLimits;
 import io.venation.message.MessageLoss;
 import io.venation.message.internal.MessageEncoder;
 import io.venation.message.internal.StreamEnd;
+import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
 import io.venation.seal.FrameSealer;
 import io.venation.seal.ResultCode;
@@ -28,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterAll;
@@ -173,6 +178,32 @@ final class MessageStreamTest {
         }
     }
 
+    @Test
+    void shouldReportMessagesThatEndWithTheDriver() throws Exception {
+        final List<String> errors = new CopyOnWriteArrayList<>();
+        try (LatticePlane own = LatticePlane.launch(
+                new PlaneContext().closeTimeoutNs(0).errorHandler(error -> errors.add(error.getMessage())))) {
+            own.aeron().addSubscription(IPC, 1);
+            final MessagePublication out = own.addMessagePublication(IPC, 1);
+            send(out, 0, 1);
+            Turns.until(() -> out.counters().framesSealed() == 1);
+        }
+        assertEquals(List.of("streamId=1: closed before a subscriber had all messages. Raise closeTimeoutNs"), errors);
+    }
+
+    @Test
+    void shouldJoinInsideAFrameWithoutALoss() throws Exception {
+        try (MessageSubscription in = subscribe(IPC);
+                ExclusivePublication raw = plane.aeron().addExclusivePublication(IPC, streamId)) {
+            final BufferClaim claim = new BufferClaim();
+            Turns.until(() -> raw.tryClaim(64, claim) > 0);
+            claim.flags(FrameDescriptor.END_FRAG_FLAG).commit();
+            Turns.until(() -> raw.offer(frame(9, 10)) > 0);
+            Turns.until(() -> in.poll(handler, 1) == 1);
+            assertEquals(List.of(), losses);
+        }
+    }
+
     /** Returns the short form of the first frame of a message. */
     private static UnsafeBuffer frame(final long number, final int length) {
         final MessageEncoder encoder = new MessageEncoder(
@@ -198,6 +229,45 @@ final class MessageStreamTest {
             Turns.until(() -> in.poll(handler, 1) == 0 && !lengths.isEmpty());
             assertEquals(List.of(MessageLoss.INCOMPLETE), losses);
             assertEquals(List.of(13_000), lengths);
+        }
+    }
+
+    @Test
+    void shouldPassTheMemoryBetweenPublishersThatHaveLeft() throws Exception {
+        try (MessageSubscription in = subscribe(IPC)) {
+            final ExclusivePublication stalled = plane.aeron().addExclusivePublication(IPC, streamId);
+            final MessagePublication out = plane.addMessagePublication(IPC, streamId);
+            Turns.until(() -> stalled.offer(frame(0, LONGEST)) > 0);
+            Turns.until(() -> in.poll(handler, 1) == 0 && in.counters().framesVerified() == 1);
+            send(out, 0, 13_000);
+            Turns.until(() -> out.counters().framesSealed() == 2);
+            out.close();
+            Turns.until(() -> in.poll(handler, 1) == 0 && in.counters().framesVerified() == 3 && in.imageCount() == 1);
+            in.poll(handler, 1);
+            stalled.close();
+            Turns.until(() -> in.imageCount() == 0);
+            SKIPPED_NS.addAndGet(10 * MessageSubscription.STALL_NS);
+            for (int i = 0; i < 100; i++) {
+                in.poll(handler, 1);
+            }
+            assertEquals(List.of(13_000), lengths, losses.toString());
+        }
+    }
+
+    @Test
+    void shouldContinueAfterADamagedLengthIfContinuityIsRequired() throws Exception {
+        try (LatticePlane own = LatticePlane.connect(new PlaneContext()
+                        .requiresContinuity(true)
+                        .aeronDirectoryName(plane.aeron().context().aeronDirectoryName()));
+                MessageSubscription in = own.addMessageSubscription(IPC, streamId, (_, loss) -> losses.add(loss));
+                ExclusivePublication raw = plane.aeron().addExclusivePublication(IPC, streamId)) {
+            final UnsafeBuffer flipped = frame(1, 11);
+            flipped.byteArray()[SealedFrameLayout.RECEIPT_OFFSET + ReceiptLayout.PAYLOAD_LENGTH_OFFSET] ^= 1;
+            for (final UnsafeBuffer frame : List.of(frame(0, 10), flipped, frame(2, 12), frame(3, 13))) {
+                Turns.until(() -> raw.offer(frame) > 0);
+            }
+            Turns.until(() -> in.poll(handler, 1) == 0 && lengths.size() + losses.size() == 4);
+            assertEquals(List.of(10, 12, 13), lengths, losses.toString());
         }
     }
 
