@@ -676,6 +676,7 @@
                 <includes>
                   <include>src/main/java/**/*.java</include>
                   <include>src/test/**/*.java</include>
+                  <include>src/kafka/**/*.java</include>
                 </includes>
                 <palantirJavaFormat>
                   <version>2.103.0</version>

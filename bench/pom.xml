@@ -144,4 +144,44 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Copies Kafka to target/kafka, for `bench messages`. Only the processes of that peer get these jars. -->
+    <profile>
+      <id>kafka</id>
+      <properties>
+        <!-- Kafka's dependencies do not converge -->
+        <enforcer.skipRules>dependencyConvergence</enforcer.skipRules>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>kafka_2.13</artifactId>
+          <version>4.4.0</version>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>kafka</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>copy-dependencies</goal>
+                </goals>
+                <configuration>
+                  <includeScope>provided</includeScope>
+                  <outputDirectory>${project.build.directory}/kafka</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -7,6 +7,7 @@ import io.venation.bench.internal.kernel.BenchScalingCommand;
 import io.venation.bench.internal.ledger.BenchCutCommand;
 import io.venation.bench.internal.ledger.BenchLedgerCommand;
 import io.venation.bench.internal.ledger.BenchTransactionsCommand;
+import io.venation.bench.internal.message.BenchMessagesCommand;
 import io.venation.bench.internal.network.BenchNetworkCommand;
 import io.venation.bench.internal.network.BenchNodesCommand;
 import io.venation.bench.internal.network.BenchWorkCommand;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Spec;
             BenchPlotCommand.class,
             BenchScalingCommand.class,
             BenchReplicateCommand.class,
+            BenchMessagesCommand.class,
             BenchIpcCommand.class,
             BenchUdpCommand.class,
             BenchRingCommand.class,

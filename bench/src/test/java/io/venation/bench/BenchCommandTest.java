@@ -39,7 +39,8 @@ final class BenchCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"replicate --rounds 0", "cut --writes 50001", "monitoring --rounds 0"})
+    @ValueSource(
+            strings = {"replicate --rounds 0", "cut --writes 50001", "monitoring --rounds 0", "messages --sizes 15"})
     void shouldRefuseCountsOutOfRange(final String arguments) {
         final CommandLine command = new CommandLine(new BenchCommand()).setErr(new PrintWriter(Writer.nullWriter()));
         assertEquals(2, command.execute(arguments.split(" ")));

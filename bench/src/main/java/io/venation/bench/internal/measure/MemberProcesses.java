@@ -45,9 +45,14 @@ public final class MemberProcesses implements AutoCloseable {
 
     /** Starts a process. Members count from 0. */
     public void start(final String... arguments) throws IOException {
+        startCommand(ChildJvm.command(mainClass, arguments));
+    }
+
+    /** Starts a process with another program or other options. */
+    public void startCommand(final List<String> command) throws IOException {
         final Path output = folder.resolve(members.size() + ".out");
         final Path errors = folder.resolve(members.size() + ".err");
-        final Process process = new ProcessBuilder(ChildJvm.command(mainClass, arguments))
+        final Process process = new ProcessBuilder(command)
                 .redirectOutput(output.toFile())
                 .redirectError(errors.toFile())
                 .start();
@@ -56,20 +61,20 @@ public final class MemberProcesses implements AutoCloseable {
 
     /** Waits for the line that a member prints when it is ready. */
     public String awaitLine(final int member) throws IOException, InterruptedException {
-        final String text = await(members.get(member), members.get(member).output, "\n");
+        final String text = await(members.get(member), members.get(member).output, 0, "\n");
         return text.substring(0, text.indexOf('\n'));
     }
 
     /** Waits until a process has reported something. */
     public void awaitReport(final int member, final String report) throws IOException, InterruptedException {
-        await(members.get(member), members.get(member).errors, report);
+        await(members.get(member), members.get(member).errors, 0, report);
     }
 
-    private static String await(final Member process, final Path file, final String expected)
+    private static String await(final Member process, final Path file, final int start, final String expected)
             throws IOException, InterruptedException {
         while (true) {
             Interruption.require();
-            final String text = Files.readString(file);
+            final String text = Files.readString(file).substring(start);
             if (text.contains(expected)) {
                 return text;
             }
@@ -110,6 +115,14 @@ public final class MemberProcesses implements AutoCloseable {
         members.get(member).input.flush();
     }
 
+    /** Sends a line to a member that is ready, and waits for the next line that it prints. */
+    public String ask(final int member, final String line) throws IOException, InterruptedException {
+        final Member process = members.get(member);
+        final int start = Files.readString(process.output).length();
+        tell(member, line);
+        return await(process, process.output, start, "\n").strip();
+    }
+
     /** Returns the processor time that a member has used. */
     public long processorNs(final int member) {
         return members.get(member)
@@ -122,10 +135,19 @@ public final class MemberProcesses implements AutoCloseable {
 
     /** Returns the shared memory that a process uses. Needs Linux. */
     public long sharedBytes(final int member) throws IOException {
+        return memoryBytes(member, "status", "RssShmem:");
+    }
+
+    /** Returns the resident memory of a process. A page with several mappings is divided among them. Needs Linux. */
+    public long residentBytes(final int member) throws IOException {
+        return memoryBytes(member, "smaps_rollup", "Pss:");
+    }
+
+    private long memoryBytes(final int member, final String file, final String field) throws IOException {
         final Path status =
-                Path.of("/proc", String.valueOf(members.get(member).process.pid()), "status");
+                Path.of("/proc", String.valueOf(members.get(member).process.pid()), file);
         return Files.readAllLines(status).stream()
-                .filter(line -> line.startsWith("RssShmem:"))
+                .filter(line -> line.startsWith(field))
                 .mapToLong(line -> 1_024 * Long.parseLong(line.replaceAll("\\D", "")))
                 .sum();
     }

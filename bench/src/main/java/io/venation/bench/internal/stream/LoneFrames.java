@@ -24,7 +24,7 @@ import org.agrona.DirectBuffer;
  * One end of the ping-pong that measures latency. It sends single frames on one stream and receives them on another.
  * Each frame carries a time stamp. Belongs to one thread.
  */
-interface LoneFrames extends AutoCloseable {
+public interface LoneFrames extends AutoCloseable {
     /** Sends a frame. If this returns false, the caller must try again with the same stamp. */
     boolean send(long stamp);
 

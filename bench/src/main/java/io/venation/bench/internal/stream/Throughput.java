@@ -124,12 +124,18 @@ public final class Throughput {
      */
     public static double burst(final ThreadPair threads, final FrameWay frames, final long durationNs)
             throws InterruptedException, ExecutionException {
+        return burstPerSecond(threads, frames, durationNs) * LatticeFrame.LENGTH / 1e9;
+    }
+
+    /** Runs a {@link #burst}, and returns the frames or messages per second. */
+    public static double burstPerSecond(final ThreadPair threads, final FrameWay frames, final long durationNs)
+            throws InterruptedException, ExecutionException {
         final long startNs = System.nanoTime();
         final Future<Long> sending = threads.onSender(() -> sendAll(frames, startNs, durationNs));
         try {
-            return threads.onReceiver(() -> receiveAll(frames, startNs, sending))
-                    .get()
-                    .gbPerS();
+            final Window window = threads.onReceiver(() -> receiveAll(frames, startNs, sending))
+                    .get();
+            return window.frames * 1e9 / window.elapsedNs;
         } finally {
             sending.get(); // also after a failure, because the caller closes the transport
         }

@@ -8,6 +8,8 @@ import io.venation.bench.internal.kernel.Workload;
 import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.Spread;
+import io.venation.bench.internal.message.CodecBenchmark;
+import io.venation.bench.internal.message.PlainPacking;
 import io.venation.bench.internal.stream.AeronWays;
 import io.venation.bench.internal.stream.PingPong;
 import io.venation.bench.internal.stream.RingWay;
@@ -45,8 +47,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "There are three rounds. A ratio fails if it is more than 40 %% below its baseline in every round. Each "
-                    + "instruction set has its own baseline. On a machine without a baseline the command measures nothing "
-                    + "and succeeds."
+                    + "instruction set has its own baseline. On a machine without a baseline the command checks only "
+                    + "the message codec, against a plain loop in the same run."
         })
 public final class BenchGuardCommand implements VenationCommand {
     private static final int ROUNDS = 3;
@@ -55,6 +57,9 @@ public final class BenchGuardCommand implements VenationCommand {
     private static final int SLICES = 3;
     private static final long WARM_UP_NS = TimeUnit.MILLISECONDS.toNanos(1_500);
     private static final String BASELINE = "guard.json";
+    private static final String CODEC = "message codec / plain loop";
+    /** These ratios compare two ways to do the same work, so they need no recorded baseline. */
+    private static final Map<String, Double> IDEALS = Map.of(CODEC, 1.0);
 
     @Spec
     private CommandSpec spec;
@@ -76,14 +81,12 @@ public final class BenchGuardCommand implements VenationCommand {
         final Console console = Console.of(spec);
         final String isa = isa();
         final Map<?, ?> baseline = baseline(isa);
-        if (baseline == null && !update) {
-            console.line("guard: no baseline for " + isa);
-            return 0;
-        }
         final Map<String, double[]> ratios = new LinkedHashMap<>();
-        kernels(ratios);
-        if (!slowSeal) {
-            transports(ratios);
+        if (baseline != null || update) {
+            kernels(ratios);
+            if (!slowSeal) {
+                transports(ratios);
+            }
         }
         if (update) {
             final Map<String, Object> medians = new LinkedHashMap<>();
@@ -91,6 +94,9 @@ public final class BenchGuardCommand implements VenationCommand {
                     medians.put(name, Math.round(100 * Spread.of(values).median()) / 100.0));
             console.line(Json.of(Map.of(isa, medians)));
             return 0;
+        }
+        if (!slowSeal) {
+            codec(ratios);
         }
         return report(isa, baseline, ratios);
     }
@@ -126,10 +132,7 @@ public final class BenchGuardCommand implements VenationCommand {
         }
         calls.values().forEach(call -> Stage.perSecond(call, WARM_UP_NS));
         for (int round = 0; round < ROUNDS; round++) {
-            final Map<String, Double> speeds = new LinkedHashMap<>();
-            for (int slice = 0; slice < SLICES; slice++) {
-                calls.forEach((name, call) -> speeds.merge(name, Stage.perSecond(call, SLICE_NS), Math::max));
-            }
+            final Map<String, Double> speeds = bestSpeeds(calls);
             for (final String mechanism : List.of("native", "vector")) {
                 for (final String algorithm : List.of("blake3", "sha3", "r96")) {
                     put(
@@ -142,6 +145,26 @@ public final class BenchGuardCommand implements VenationCommand {
                 put(ratios, "seal " + mechanism + " / blake3 + r96", round, speeds.get("seal " + mechanism) / both);
             }
         }
+    }
+
+    private static void codec(final Map<String, double[]> ratios) {
+        final CodecBenchmark codec = new CodecBenchmark();
+        codec.length = PlainPacking.LENGTH;
+        codec.prepare();
+        final Map<String, Runnable> calls = Map.of("codec", codec::batch, "plain", new PlainPacking());
+        calls.values().forEach(call -> Stage.perSecond(call, WARM_UP_NS));
+        for (int round = 0; round < ROUNDS; round++) {
+            final Map<String, Double> speeds = bestSpeeds(calls);
+            put(ratios, CODEC, round, speeds.get("codec") / speeds.get("plain"));
+        }
+    }
+
+    private static Map<String, Double> bestSpeeds(final Map<String, Runnable> calls) {
+        final Map<String, Double> speeds = new LinkedHashMap<>();
+        for (int slice = 0; slice < SLICES; slice++) {
+            calls.forEach((name, call) -> speeds.merge(name, Stage.perSecond(call, SLICE_NS), Math::max));
+        }
+        return speeds;
     }
 
     private Runnable call(final String algorithm, final String mechanism) {
@@ -225,9 +248,15 @@ public final class BenchGuardCommand implements VenationCommand {
         final BenchOutput output = new BenchOutput(spec, json);
         final List<String> failures = new ArrayList<>();
         output.line("%s, %s", Machine.describe(), isa);
+        final Map<Object, Object> baselines = new LinkedHashMap<>(IDEALS);
+        if (baseline == null) {
+            output.line("guard: no baseline for %s", isa);
+        } else {
+            baselines.putAll(baseline);
+        }
         output.line("%-32s %9s %9s %24s", "ratio", "baseline", "at least", "measured per round");
         ratios.forEach((name, values) -> {
-            if (!(baseline.get(name) instanceof Number number)) {
+            if (!(baselines.get(name) instanceof Number number)) {
                 throw new CommandFailure("guard: the baseline for " + isa + " has no ratio " + name
                         + ". Make a new one: venation bench guard --update");
             }

@@ -1,0 +1,241 @@
+package io.venation.bench.internal.message;
+
+import io.venation.aeron.PlaneContext;
+import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.measure.Datagrams;
+import io.venation.bench.internal.measure.Machine;
+import io.venation.cli.Console;
+import io.venation.cli.Interruption;
+import io.venation.cli.VenationCommand;
+import io.venation.cli.internal.option.MtuOption;
+import io.venation.message.MessageLimits;
+import io.venation.nativehash.ProcessDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.openjdk.jmh.runner.RunnerException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Measures messages on streams, in journals and on links: {@code venation bench messages}. */
+@Command(
+        name = "messages",
+        description =
+                "Compare messages with plain Aeron, Chronicle Queue and Kafka, and measure their disk and memory.",
+        footer = {
+            "",
+            "Parts:",
+            "  ipc         rate between two threads, and that of plain Aeron",
+            "  journal     rate with fsync, and that of Chronicle Queue without",
+            "  replicated  rate to a second site, and that of Kafka",
+            "  round-trip  time of a lone message over IPC, and that of a frame",
+            "  disk        space of messages under load, and of lone ones",
+            "  idle        memory and processor of many streams, and of one (Linux)",
+            "  growth      opening, seeking and memory of a longer journal (Linux)",
+            "  codec       packing, sealing and unpacking, with JMH",
+            "",
+            "To get Kafka, run this once in the checkout:",
+            "  " + BenchMessagesCommand.KAFKA_BUILD
+        })
+public final class BenchMessagesCommand implements VenationCommand {
+    static final String KAFKA_BUILD = "mvn -Pkafka -pl bench -am -DskipTests package";
+
+    private enum Part {
+        IPC,
+        JOURNAL,
+        REPLICATED,
+        ROUND_TRIP,
+        DISK,
+        IDLE,
+        GROWTH,
+        CODEC;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--parts",
+            paramLabel = "PART",
+            split = ",",
+            defaultValue = "ipc,journal,replicated,round-trip,disk,idle,growth",
+            description = "Parts to run (default: all except codec).")
+    private List<Part> parts;
+
+    @Option(
+            names = "--sizes",
+            paramLabel = "BYTES",
+            split = ",",
+            defaultValue = "32,100,1000,1048576",
+            description = "Lengths of the messages under load (default ${DEFAULT-VALUE}).")
+    private List<Integer> lengths;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            defaultValue = "6",
+            description = "Rounds (default ${DEFAULT-VALUE}).")
+    private int rounds;
+
+    @Option(
+            names = "--millis",
+            paramLabel = "N",
+            defaultValue = "400",
+            description = "Duration of a turn (default ${DEFAULT-VALUE} ms; replicated takes 2 times that, idle 10).")
+    private int millis;
+
+    @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            defaultValue = "3",
+            description =
+                    "Warm-up of a part (default ${DEFAULT-VALUE} s; round-trip takes up to 3 times that, idle 5, replicated 15).")
+    private int warmUpSeconds;
+
+    @Option(
+            names = "--mib",
+            paramLabel = "N",
+            defaultValue = "512",
+            description =
+                    "Most payload that a turn stores (default ${DEFAULT-VALUE} MiB). The journals of growth have 0.25 and 2.5 times that.")
+    private int mebibytes;
+
+    @Option(
+            names = "--lone",
+            paramLabel = "N",
+            defaultValue = "4096",
+            description = "Lone messages of the part disk (default ${DEFAULT-VALUE}).")
+    private int loneCount;
+
+    @Option(
+            names = "--streams",
+            paramLabel = "N",
+            defaultValue = "100",
+            description = "Streams of the part idle (default ${DEFAULT-VALUE}).")
+    private int streamCount;
+
+    @Mixin
+    private MtuOption mtu;
+
+    @Option(
+            names = "--other-build",
+            paramLabel = "DIR",
+            description =
+                    "Also measure the round trip of a frame with the jars in this folder, the lib of another build.")
+    private Path otherLib;
+
+    @Option(
+            names = "--kafka",
+            paramLabel = "DIR",
+            description = "Folder with Kafka's jars (default: bench/target/kafka).")
+    private Path kafkaLib;
+
+    @Option(
+            names = "--kafka-batch",
+            paramLabel = "BYTES",
+            defaultValue = "1048576",
+            description = "batch.size of Kafka's producer (default ${DEFAULT-VALUE}).")
+    private int kafkaBatchLength;
+
+    @Option(names = "--dir", paramLabel = "DIR", description = "Folder for the files (default: the temporary folder).")
+    private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
+
+    @Option(names = "--json", description = "Print a JSON array instead of a table.")
+    private boolean json;
+
+    /** Called by picocli. */
+    public BenchMessagesCommand() {}
+
+    @Override
+    public Integer call() throws IOException, InterruptedException, ExecutionException, RunnerException {
+        checkOptions();
+        if (kafkaLib == null && ClassPath.hasJar(KafkaCluster.defaultLib(), KafkaCluster.JAR_PREFIX)) {
+            kafkaLib = KafkaCluster.defaultLib();
+        }
+        if (kafkaLib == null && parts.contains(Part.REPLICATED)) {
+            Console.of(spec).error("this build has no Kafka. To get its rows, run in the checkout: " + KAFKA_BUILD);
+        }
+        final BenchOutput output = new BenchOutput(spec, json);
+        output.line("%s, %s", Machine.describe(), Machine.kernels());
+        Interruption.defer();
+        for (final Part part : parts) {
+            try (ProcessDirectory folder = ProcessDirectory.create(directory.toAbsolutePath())) {
+                measure(
+                        part,
+                        new Plan(
+                                lengths.stream().distinct().toList(),
+                                rounds,
+                                TimeUnit.MILLISECONDS.toNanos(millis),
+                                TimeUnit.SECONDS.toNanos(warmUpSeconds),
+                                (long) mebibytes << 20,
+                                folder.path()),
+                        output);
+            }
+        }
+        output.finish();
+        return 0;
+    }
+
+    private void measure(final Part part, final Plan plan, final BenchOutput output)
+            throws IOException, InterruptedException, ExecutionException, RunnerException {
+        switch (part) {
+            case IPC -> IpcRate.measure(plan, output);
+            case JOURNAL -> JournalRate.measure(plan, output);
+            case REPLICATED ->
+                new ReplicatedRate(
+                                mtu.bytes() == 0 ? Datagrams.loopbackMtu(new PlaneContext()) : mtu.bytes(),
+                                kafkaLib,
+                                kafkaBatchLength)
+                        .measure(plan, output);
+            case ROUND_TRIP -> RoundTrip.measure(plan, output, otherLib);
+            case DISK -> DiskUse.measure(plan, output, loneCount);
+            case IDLE -> IdleStreams.measure(plan, output, streamCount);
+            case GROWTH -> JournalGrowth.measure(plan, output);
+            case CODEC -> CodecRate.measure(plan, output);
+        }
+    }
+
+    private void checkOptions() throws IOException {
+        require(!lengths.isEmpty() && !parts.isEmpty(), "--sizes and --parts need at least one value");
+        lengths.forEach(
+                length -> requireRange("--sizes", length, Payload.MIN_LENGTH, MessageLimits.DEFAULT_MAX_LENGTH));
+        requireRange("--rounds", rounds, 1, 1_000);
+        requireRange("--millis", millis, 1, 60_000);
+        requireRange("--warm-up", warmUpSeconds, 0, 600);
+        requireRange("--mib", mebibytes, 1, 1 << 20);
+        requireRange("--lone", loneCount, 1, 1_000_000);
+        requireRange("--streams", streamCount, 2, 256);
+        requireRange("--kafka-batch", kafkaBatchLength, 1, 16 << 20);
+        require(Files.isDirectory(directory), "--dir=" + directory + ": must be an existing folder");
+        require(
+                otherLib == null || ClassPath.hasJar(otherLib, "venation"),
+                "--other-build=" + otherLib
+                        + ": has no venation.jar. Give lib of an installation, or transport-aeron/target/lib of a checkout");
+        require(
+                kafkaLib == null || ClassPath.hasJar(kafkaLib, KafkaCluster.JAR_PREFIX),
+                "--kafka=" + kafkaLib + ": has no jar of Kafka. Omit the option, and run: " + KAFKA_BUILD);
+    }
+
+    private void requireRange(final String option, final int value, final int minimum, final int maximum) {
+        require(value >= minimum && value <= maximum, option + "=" + value + ": must be " + minimum + ".." + maximum);
+    }
+
+    private void require(final boolean holds, final String message) {
+        if (!holds) {
+            throw new ParameterException(spec.commandLine(), message);
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.venation.bench.internal.message;
+
+import io.venation.cli.ChildJvm;
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Prepares JVMs whose jars differ from those of this one. */
+final class ClassPath {
+    private ClassPath() {}
+
+    /** Returns the jar or the folder that contains a class. */
+    static Path of(final Class<?> type) {
+        try {
+            return Path.of(
+                    type.getProtectionDomain().getCodeSource().getLocation().toURI());
+        } catch (final URISyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    static boolean hasJar(final Path folder, final String prefix) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            return false;
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(file -> file.getFileName().toString())
+                    .anyMatch(name -> name.startsWith(prefix) && name.endsWith(".jar"));
+        }
+    }
+
+    /** Returns a command with the options of this JVM, except those that name files of this build. */
+    static List<String> command(final List<String> entries, final String main, final String... arguments) {
+        final List<String> command = new ArrayList<>(ChildJvm.command(main, arguments));
+        command.removeIf(word -> word.startsWith("-XX:AOTCache=") || word.startsWith("-Dvenation.native.library="));
+        command.set(command.indexOf("-cp") + 1, String.join(File.pathSeparator, entries));
+        return command;
+    }
+}
