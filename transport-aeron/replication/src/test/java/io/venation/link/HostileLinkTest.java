@@ -17,7 +17,6 @@ import io.venation.codec.link.FollowRequestEncoder;
 import io.venation.codec.link.FollowResult;
 import io.venation.codec.link.RepairPartEncoder;
 import io.venation.codec.link.RepairRequestEncoder;
-import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
@@ -31,8 +30,6 @@ import io.venation.session.ClientSession;
 import io.venation.session.Session;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
-import io.venation.session.SessionException;
-import io.venation.session.SessionHandler;
 import io.venation.session.SessionServer;
 import io.venation.transfer.Turns;
 import java.io.IOException;
@@ -49,7 +46,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentTerminationException;
@@ -124,45 +120,6 @@ final class HostileLinkTest {
                 context(),
                 () -> endpoint,
                 new LinkSink.Options(folder.resolve(directory), "honest", restarts, false, Retention.ALL, log::add));
-    }
-
-    /** Sends the messages of a test, one at a time, and ignores those of the peer. */
-    private static final class Forger implements SessionHandler {
-        private final List<Consumer<Session>> messages;
-        private Session session;
-        private int sentCount;
-        private String failure;
-
-        Forger(final List<Consumer<Session>> messages) {
-            this.messages = messages;
-        }
-
-        Forger on(final Session opened) {
-            session = opened;
-            return this;
-        }
-
-        @Override
-        public void onMessage(final MessageHeaderDecoder header, final DirectBuffer buffer, final int offset) {}
-
-        @Override
-        public int onTurn() {
-            if (sentCount == messages.size() || session.flush() == 0) {
-                return 0;
-            }
-            messages.get(sentCount++).accept(session);
-            session.out().end();
-            session.flush();
-            return 1;
-        }
-
-        @Override
-        public void release() {}
-
-        @Override
-        public void onEnd(final SessionException reason) {
-            failure = String.valueOf(reason == null ? null : reason.getMessage());
-        }
     }
 
     private static void follow(final Session session, final String name, final long next) {

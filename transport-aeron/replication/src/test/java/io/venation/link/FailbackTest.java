@@ -1,0 +1,124 @@
+package io.venation.link;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalControl;
+import io.venation.journal.Retention;
+import io.venation.store.StoreException;
+import io.venation.transfer.Turns;
+import java.io.IOException;
+import java.util.List;
+import org.agrona.concurrent.SystemEpochClock;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Lets site a return after site b has taken its stream over. */
+final class FailbackTest extends LinkSites {
+    private LinkSink.Copy rewinding(final String directory) {
+        return new LinkSink.Copy("", true, copy("", directory).options());
+    }
+
+    private void replicate(final String from, final LinkSink.Copy to) throws Exception {
+        try (LinkSource source = source(from);
+                LinkSink sink = sink(to)) {
+            sinkLog.clear();
+            Turns.until(() -> logged("connected to") > 0 && areCopied(from), source, sink);
+        }
+    }
+
+    private void takeOver(final String directory) throws IOException {
+        FrameJournal.takeOver(folder.resolve(directory), kernels, SystemEpochClock.INSTANCE);
+    }
+
+    private void diverge(final int commonCount, final List<String> lost, final List<String> later) throws Exception {
+        write("a", texts("common", commonCount));
+        replicate("a", copy("", "b"));
+        write("a", lost);
+        takeOver("b");
+        write("b", later);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 2, 2", "3, 1, 0", "16, 40, 3", "37, 2, 50"})
+    void shouldNameTheForkAndRewindOnRequest(final int commonCount, final int lostCount, final int laterCount)
+            throws Exception {
+        diverge(commonCount, texts("lost", lostCount), texts("later", laterCount));
+        final List<String> before = read("a");
+        try (LinkSource source = source("b")) {
+            assertRefused(
+                    "frame " + commonCount + " is the first that differs. Nothing was changed. To move",
+                    source,
+                    copy("", "a"));
+        }
+        assertEquals(before, read("a"));
+        replicate("b", rewinding("a"));
+        assertEquals(read("b"), read("a"));
+        assertEquals(texts("lost", lostCount), read("a/tail-1"));
+    }
+
+    @Test
+    void shouldKeepFramesThatBothWritersHaveWritten() throws Exception {
+        diverge(3, List.of("same", "lost"), List.of("same", "later"));
+        replicate("b", rewinding("a"));
+        assertEquals(List.of("lost"), read("a/tail-1"));
+        assertTrue(assertThrows(StoreException.class, () -> source("a/tail-1"))
+                .getMessage()
+                .contains("link read"));
+    }
+
+    @Test
+    void shouldNotRewindTowardsTheFormerOriginal() throws Exception {
+        diverge(3, List.of("lost"), List.of("later"));
+        try (LinkSource source = source("a")) {
+            assertRefused("no new take-over", source, rewinding("b"));
+        }
+        assertEquals("later", read("b").getLast());
+    }
+
+    /** The option can stay in the configuration of a service, while the source returns with an old backup. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldNotRewindForATakeOverThatItHasFollowed(final int lostCount) throws Exception {
+        diverge(3, texts("lost", lostCount), List.of("later"));
+        replicate("b", copy("", "backup"));
+        write("b", List.of("latest"));
+        replicate("b", rewinding("a"));
+        try (LinkSource source = source("backup")) {
+            assertRefused(
+                    "frame 4 is the first that differs. Nothing was changed. The source has recorded no new",
+                    source,
+                    rewinding("a"));
+        }
+        assertEquals(read("b"), read("a"));
+    }
+
+    @Test
+    void shouldPassARewindOnToTheSinksOfARunningSource() throws Exception {
+        diverge(3, texts("lost", 2), texts("later", 9));
+        try (LinkSource relay = source("a");
+                LinkSink third = sink(rewinding("c"))) {
+            Turns.until(() -> areCopied("a"), relay, third);
+            replicate("b", rewinding("a"));
+            Turns.until(() -> areCopied("a"), relay, third);
+        }
+        assertEquals(read("b"), read("c"));
+        assertEquals(texts("lost", 2), read("c/tail-1"));
+    }
+
+    @Test
+    void shouldNotRewindWithoutACommonFrame() throws Exception {
+        diverge(3, texts("lost", 40), texts("later", 40));
+        try (JournalControl control = JournalControl.open(folder.resolve("b"))) {
+            new Retention(1, Long.MAX_VALUE).apply(folder.resolve("b"), control, System.currentTimeMillis(), 0);
+        }
+        try (LinkSource source = source("b")) {
+            assertRefused("they differ before frame 32", source, rewinding("a"));
+        }
+        assertEquals("lost39", read("a").getLast());
+    }
+}
