@@ -45,8 +45,12 @@ final class FrameOutput implements AutoCloseable {
         this.isWhole = isWhole;
         this.totals = totals;
         publication = session.framePublication();
-        messageLength =
-                isWhole ? SealedFrameLayout.LENGTH : MESSAGE_LIMIT - MESSAGE_LIMIT % publication.maxPayloadLength();
+        // Full fragments leave in few system calls. But the pacer's least burst has no room for one that exceeds a
+        // frame.
+        final int fragmentLength = publication.maxPayloadLength();
+        messageLength = isWhole || fragmentLength > SealedFrameLayout.LENGTH
+                ? SealedFrameLayout.LENGTH
+                : MESSAGE_LIMIT - MESSAGE_LIMIT % fragmentLength;
     }
 
     /** Limits the bytes that wait in Aeron's terms, because the next frame of each other lane waits behind them. */
