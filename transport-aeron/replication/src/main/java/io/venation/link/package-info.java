@@ -13,6 +13,8 @@
  * its position and the head of its receipt chain, and gets all later frames. So the same request starts a new copy,
  * continues after an interruption, and detects another history.
  *
+ * <p>A source and a sink can have many streams. They share a {@code LinkSession}, in which each stream has a {@code Lane}.
+ *
  * <p>If the sites use keys, {@code HeadSigner} signs at each end which frames are on disk there. {@code HeadExchange} sends
  * these statements to the other end. {@link io.venation.link.FrameProof} combines them to a proof for others.
  */
