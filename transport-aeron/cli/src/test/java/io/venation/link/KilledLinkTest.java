@@ -5,14 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.venation.MixedMessages;
 import io.venation.aeron.FreePort;
 import io.venation.aeron.LineOptions;
+import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
 import io.venation.cli.VenationMain;
 import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Kills the writer, the source and the sink of a stream while it is used. Each acknowledged frame must be at both sites,
- * once and in order. {@code -Dvenation.link.kills=450} kills each of the three 150 times instead of once or twice.
+ * Kills the writer, the source and the sink of a stream while it is used. Each acknowledged frame or message must be at
+ * both sites, once and in order. {@code -Dvenation.link.kills=450} kills each of the three 150 times instead of once or twice.
  */
 @Tag("slow")
 final class KilledLinkTest {
@@ -46,6 +49,8 @@ final class KilledLinkTest {
     private final Process[] processes = new Process[3];
     /** Contains the acknowledged positions of each writer. */
     private final List<Path> notes = new ArrayList<>();
+
+    private boolean writesMessages;
 
     @AfterEach
     void end() {
@@ -68,12 +73,17 @@ final class KilledLinkTest {
         processes[index] = switch (index) {
             case 0 -> {
                 notes.add(Files.createFile(folder.resolve("notes-" + notes.size())));
-                yield java(
-                        WriterProcess.class,
-                        origin().toString(),
-                        copy().toString(),
-                        Integer.toString(notes.size() - 1),
-                        notes.getLast().toString());
+                yield writesMessages
+                        ? java(
+                                MessageWriterProcess.class,
+                                origin().toString(),
+                                notes.getLast().toString())
+                        : java(
+                                WriterProcess.class,
+                                origin().toString(),
+                                copy().toString(),
+                                Integer.toString(notes.size() - 1),
+                                notes.getLast().toString());
             }
             case 1 -> run("link", "source", origin().toString(), "--listen", address);
             default -> run("link", "sink", address, copy().toString(), "--name", "b");
@@ -129,8 +139,7 @@ final class KilledLinkTest {
         return "seed=" + SEED + " copied=" + durable(copy()) + '\n' + Files.readString(log());
     }
 
-    @Test
-    void shouldLoseNoAcknowledgedFrame() throws Exception {
+    private void startAndKillInTurns() throws Exception {
         final SplittableRandom random = new SplittableRandom(SEED);
         for (int i = 0; i < processes.length; i++) {
             start(i);
@@ -142,6 +151,11 @@ final class KilledLinkTest {
             start(index);
         }
         awaitCopied(durable(copy()) + PROGRESS);
+    }
+
+    @Test
+    void shouldLoseNoAcknowledgedFrame() throws Exception {
+        startAndKillInTurns();
         processes[0].destroyForcibly().waitFor();
         awaitCopied(written()); // the source makes the last frames of the killed writer durable
         assertFalse(Files.readString(log()).contains("does not verify"), logs());
@@ -158,6 +172,49 @@ final class KilledLinkTest {
                         "a later writer has replaced frame " + (acknowledged - 1) + '\n' + logs());
             }
         }
+    }
+
+    @Test
+    void shouldWriteEachMessageOnceAcrossKillsAndATakeOver() throws Exception {
+        writesMessages = true;
+        startAndKillInTurns();
+        awaitCopied(written() + 1); // includes frames of the last writer
+        end();
+        assertFalse(Files.readString(log()).contains("does not verify"), logs());
+        final long acknowledgedCount = acknowledgedMessages();
+        assertTrue(acknowledgedCount > 0, logs());
+        final long writtenCount = MixedMessages.verify(origin());
+        assertTrue(writtenCount >= acknowledgedCount, logs());
+
+        try (LinkMessageReader follower = LinkMessageReader.open(copy())) {
+            final long copiedCount = MixedMessages.verifyNew(follower);
+            assertTrue(copiedCount >= acknowledgedCount, logs());
+            final long count = writtenCount + MixedMessages.CYCLE;
+            final CommandRun replay = CommandRun.withInput(
+                    MixedMessages.framed(acknowledgedCount - 1, count),
+                    "link",
+                    "write",
+                    copy().toString(),
+                    "--take-over",
+                    "--framed",
+                    "--positions");
+            assertEquals(0, replay.exitCode(), replay.err());
+            assertEquals(count, MixedMessages.verifyNew(follower));
+            assertEquals(count, MixedMessages.verify(copy()));
+        }
+    }
+
+    /** Returns the highest acknowledged count. Checks that each writer has recovered those messages, because its replay would hide a loss. */
+    private long acknowledgedMessages() throws IOException {
+        long count = 0;
+        for (final Path file : notes) {
+            final LongBuffer noted = ByteBuffer.wrap(Files.readAllBytes(file)).asLongBuffer();
+            assertTrue(!noted.hasRemaining() || noted.get() >= count, logs());
+            while (noted.hasRemaining()) {
+                count = Math.max(count, noted.get());
+            }
+        }
+        return count;
     }
 
     /** Stops two processes for longer than any timeout of Aeron. The second copy is made from the first one. */
