@@ -27,6 +27,7 @@ import io.venation.seal.FrameVerifier;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.agrona.CloseHelper;
@@ -283,7 +284,7 @@ final class SinkLane extends Lane {
                     context.nodes().keys(),
                     firstSequence);
         }
-        status = control.peer(node == null ? session().address() : node);
+        status = sourceStatus();
         heard(firstSequence);
         if (hasOldPeer()) {
             onContent(ContentKind.BYTES);
@@ -291,6 +292,23 @@ final class SinkLane extends Lane {
         sink.retry.onConnected();
         stream.retry.onConnected();
         stream.options.log().accept("connected to " + origin() + ", continuing at frame " + firstSequence);
+    }
+
+    private PeerStatus sourceStatus() {
+        return journal()
+                .control()
+                .peer(session().node() == null ? session().address() : session().node());
+    }
+
+    /** Shows a failure before the first frame in the status of the journal, because the process continues with its other streams. */
+    void recordRefusal(final SessionException failure) {
+        if (status == null && journal() != null) {
+            try {
+                sourceStatus().failure(failure.getMessage());
+            } catch (final UncheckedIOException e) {
+                stream.report(stream.directory + ": " + sink.describe(e));
+            }
+        }
     }
 
     private void openRepair() {

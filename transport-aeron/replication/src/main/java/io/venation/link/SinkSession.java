@@ -161,6 +161,7 @@ final class SinkSession extends LinkSession<SinkLane> {
 
     @Override
     void onLaneEnd(final SinkLane lane, final SessionException failure) {
+        lane.recordRefusal(failure);
         if (lane.stream.finalFailure() == null) {
             lane.stream.retry.onFailure(failure.getMessage());
             waiting.add(lane.stream);

@@ -18,6 +18,13 @@ final class SourceSession extends LinkSession<SourceLane> {
 
     private static final int SHORTEST_QUEUE = 65_536;
 
+    /** New lanes that a sink may open at once, and then in each beat. Both suffice if all its streams fail again and again. */
+    private static final int LANE_BURST = 8 * LinkProtocol.STREAM_LIMIT;
+
+    private static final int LANES_PER_BEAT = LinkProtocol.STREAM_LIMIT / 4;
+    /** A sink must not fill the log. The status of each stream still has its last failure. */
+    private static final int EVENTS_PER_BEAT = 16;
+
     private final Session session;
     private final List<SourceStream> streams;
     private final LinkSource.Options options;
@@ -26,6 +33,8 @@ final class SourceSession extends LinkSession<SourceLane> {
     /** Null if the driver measures nothing. */
     private LineStatus line;
 
+    private int laneBudget = LANE_BURST;
+    private int eventCount;
     private long beatNs;
     private long roundTripNs = PeerStatus.UNKNOWN;
     /** Empty before the first request. */
@@ -77,6 +86,9 @@ final class SourceSession extends LinkSession<SourceLane> {
     SourceLane accept(final int id) {
         if (lanes.size() >= 2 * LinkProtocol.STREAM_LIMIT) { // each stream can have an ended lane too
             throw LinkProtocol.violation("the sink requests too many streams");
+        }
+        if (--laneBudget < 0) {
+            throw LinkProtocol.violation("the sink requests streams too often");
         }
         return new SourceLane(this, id);
     }
@@ -140,6 +152,8 @@ final class SourceSession extends LinkSession<SourceLane> {
         if (lastId() > Lane.SOLE) {
             tryPing(nowNs);
         }
+        laneBudget = Math.min(LANE_BURST, laneBudget + LANES_PER_BEAT);
+        eventCount = 0;
         beatNs = nowNs;
     }
 
@@ -155,6 +169,9 @@ final class SourceSession extends LinkSession<SourceLane> {
 
     @Override
     void onLaneEnd(final SourceLane lane, final SessionException failure) {
+        if (++eventCount > EVENTS_PER_BEAT) {
+            return;
+        }
         if (lane.stream() == null) {
             options.log().accept(event(failure));
         } else {

@@ -88,6 +88,12 @@ final class HostileLaneTest extends LinkSites {
                 new Script("the limit is 1024", List.of(follow("a".repeat(1_025)))),
                 new Script("the limit is 1024", List.of(lane(1), follow("a"), end(1_025))),
                 new Script("out of range", List.of(follow("a"), chainRequest(Long.MAX_VALUE), chainRequest(-1))),
+                new Script(
+                        "too often",
+                        IntStream.rangeClosed(1, 30_000)
+                                .boxed()
+                                .flatMap(id -> Stream.of(lane(id), end(0)))
+                                .toList()),
                 new Script("unknown kind 14", List.of(follow("a"), takeOver(0))),
                 new Script(
                         "too many chain heads",
@@ -111,12 +117,17 @@ final class HostileLaneTest extends LinkSites {
                 final ClientSession session = new ClientSession(
                         context(), LinkProtocol.PROTOCOL, SessionEndpoint.to("127.0.0.1", port, 0), null, forger);
                 forger.on(session);
-                Turns.rapidlyUntil(() -> forger.failure != null, source, honest, Turns.of(session::doWork));
+                Turns.rapidlyUntil(
+                        () -> forger.failure != null,
+                        source,
+                        honest,
+                        Turns.of(() -> IntStream.range(0, 16).forEach(_ -> session.doWork())));
                 session.close();
                 assertTrue(forger.failure.contains(script.reason), forger.failure);
             }
             write("a", List.of("text"));
             Turns.until(() -> areCopied("a"), source, honest);
+            assertTrue(sourceLog.size() < 1_024, "the sink has filled the log");
             assertEquals(0, source.control().replicated(2));
             assertEquals(1, sinkLog.size(), sinkLog::toString);
         }

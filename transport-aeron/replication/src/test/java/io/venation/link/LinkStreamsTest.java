@@ -182,6 +182,9 @@ final class LinkStreamsTest extends LinkSites {
                     () -> logged("was deleted or replaced") > 0 && logged("This stream has stopped") == 1,
                     source,
                     sink);
+            try (JournalControl control = JournalControl.open(folder.resolve("foreign2"))) {
+                assertTrue(control.peers().getFirst().failure().contains("has another history"));
+            }
             write("foreign2", List.of("the sink has released it"));
             write("good", texts("more", 40));
             Turns.until(() -> areCopied("good"), source, sink);
