@@ -84,6 +84,10 @@ public final class LinkWriter implements AutoCloseable {
         final FrameJournal journal = journal(directory, kernels);
         try {
             journal.declare(content);
+            // A sink on this journal may have noted the end of its source, which lacks the new frames.
+            journal.control().peers().stream()
+                    .filter(peer -> peer.durable() > journal.next())
+                    .forEach(peer -> peer.durable(0, peer.heardMs()));
             return journal;
         } catch (final IOException | RuntimeException e) {
             CloseHelper.quietClose(journal);

@@ -114,6 +114,19 @@ final class LinkConsumerTest {
     }
 
     @Test
+    void shouldReadASavedTailFromTheMessageThatTheForkHasCut() throws IOException {
+        try (MessageJournal journal = new MessageJournal(directory, true)) {
+            journal.batch(1);
+            journal.batch(120_000, 2);
+            journal.rewind(MessageJournal.SEGMENT_FRAMES + 1);
+        }
+        assertEquals(numbers(0, 1), consume("a"));
+        try (LinkConsumer consumer = LinkConsumer.open(directory.resolve("tail-1"), "a")) {
+            assertEquals(numbers(1, 3), readUntil(0, consumer.messages()));
+        }
+    }
+
+    @Test
     void shouldReportMessagesThatRetentionHasDeleted() throws IOException {
         try (MessageJournal journal = new MessageJournal(directory, false)) {
             move(0);

@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.FutureTask;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -125,6 +126,58 @@ final class LinkMessageWriterTest {
         assertFalse(writer.awaitAcknowledged(third, Duration.ofDays(1)));
         assertEquals(List.of(80L, 2L), List.of(writer.acknowledgedPosition(), writer.acknowledgedCount()));
         assertEquals(80, LinkMessageWriter.lastPosition(directory));
+    }
+
+    @Test
+    void shouldNotCountASiteThatWasAheadOfThisJournal() throws Exception {
+        try (FrameJournal journal = LinkWriter.journal(directory, Kernels.select())) {
+            journal.control().peer("b").durable(9, 0); // as a sink does before its first frame
+        }
+        try (LinkMessageWriter writer =
+                LinkMessageWriter.open(directory, new Acknowledgement.Replicated(1), Retention.ALL)) {
+            final long ticket = writer.offer(message(0, 5), 0, 5);
+            Turns.until(() -> writer.control().durable() == 1);
+            assertFalse(writer.awaitAcknowledged(ticket, Duration.ofMillis(1)));
+            writer.control().peer("b").durable(1, 0);
+            assertTrue(writer.awaitAcknowledged(ticket, LONG));
+        }
+    }
+
+    @Test
+    void shouldKeepMessagesWhileTheDiskFailsAndReportThemAtClose() throws Exception {
+        final Path segment = directory.resolve("frames-0000000000000000");
+        try (LinkMessageWriter writer = open(directory)) {
+            Files.createDirectory(segment);
+            final long ticket = writer.offer(message(0, 5), 0, 5);
+            assertRefused("from number 0 on were not written, because the disk has failed", writer::close);
+            assertFalse(writer.isAcknowledged(ticket));
+        }
+        Files.delete(segment);
+        try (LinkMessageWriter writer = open(directory)) {
+            Files.createDirectory(segment);
+            final long ticket = writer.offer(message(0, 5), 0, 5);
+            Turns.until(() -> writer.diskState() == ResultCode.DISK_FAILED);
+            assertEquals(ResultCode.DISK_FAILED, writer.offer(message(1, 1), 0, 1));
+            Files.delete(segment);
+            assertTrue(writer.awaitAcknowledged(ticket, LONG));
+        }
+        assertEquals(numbers(0, 1), read(directory));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldReportTheMessagesFromAnOpenClaimOnAtClose() throws IOException {
+        try (LinkMessageWriter writer = open(directory)) {
+            final MessageClaim claim = new MessageClaim();
+            final List<Long> tickets = List.of(
+                    writer.offer(message(0, 5), 0, 5), writer.tryClaim(5, claim), writer.offer(message(2, 5), 0, 5));
+            assertRefused("from number 1 on were not written, because a claim is still open", writer::close);
+            claim.commit();
+            assertEquals(
+                    List.of(true, false, false),
+                    tickets.stream().map(writer::isAcknowledged).toList());
+        }
+        assertEquals(numbers(0, 1), read(directory));
     }
 
     @Test
