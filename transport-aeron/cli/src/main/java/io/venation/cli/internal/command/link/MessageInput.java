@@ -206,6 +206,11 @@ final class MessageInput {
         return position;
     }
 
+    /** Returns whether the input has ended before the end of a line or a framed message. */
+    boolean isCutOff() {
+        return hasEnded && pendingLength() > 0;
+    }
+
     /** Returns the bytes that are read, but not returned as messages. */
     int pendingLength() {
         return end - start;

@@ -21,6 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 final class MessageWriting {
     private static final Duration RETRY = Duration.ofMillis(100);
     private static final long BACK_PRESSURE_NS = TimeUnit.MICROSECONDS.toNanos(200);
+    private static final long SIGNAL_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final StorageCommand command;
     private final Path directory;
@@ -67,27 +68,44 @@ final class MessageWriting {
     private void copy(final WriteReporter reporter) throws IOException {
         Signals.closeOnRequest(command.console().in());
         final long recoveredPosition = writer.recoveredPosition();
-        try {
-            while (input.fill()) {
-                while (input.next()) {
-                    if (input.position() != LinkMessageWriter.NO_POSITION && input.position() <= recoveredPosition) {
-                        skippedCount++;
-                    } else {
-                        offer();
-                    }
-                }
-                reporter.onOffered(ticket);
-                if (writer.failure() != null) {
-                    writer.control().requireInPlace();
+        while (fill()) {
+            while (input.next()) {
+                if (input.position() != LinkMessageWriter.NO_POSITION && input.position() <= recoveredPosition) {
+                    skippedCount++;
+                } else {
+                    offer();
                 }
             }
-        } catch (final ClosedChannelException e) {
-            if (input.pendingLength() > 0) {
-                command.console()
-                        .error("interrupted: an incomplete message of " + Amount.of(input.pendingLength())
-                                + " was not written");
+            reporter.onOffered(ticket);
+            if (writer.failure() != null) {
+                writer.control().requireInPlace();
             }
         }
+        if (input.pendingLength() > 0) {
+            command.console()
+                    .error("interrupted: an incomplete message of " + Amount.of(input.pendingLength())
+                            + " was not written");
+        }
+    }
+
+    /** Waits for more input. Returns false after its end or a signal. */
+    private boolean fill() throws IOException {
+        try {
+            return input.fill() && !(input.isCutOff() && awaitSignal());
+        } catch (final ClosedChannelException e) {
+            return false;
+        }
+    }
+
+    /** A signal to a pipeline ends the producer, often inside a line, before the JVM reports it here. */
+    private static boolean awaitSignal() {
+        final long endNs = System.nanoTime() + SIGNAL_DELAY_NS;
+        for (long leftNs = SIGNAL_DELAY_NS; leftNs > 0; leftNs = endNs - System.nanoTime()) {
+            if (!Signals.pause(leftNs)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void offer() throws IOException {

@@ -20,6 +20,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.channels.Pipe;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Files;
@@ -132,6 +133,34 @@ final class LinkMessagesCommandTest {
             assertTrue(
                     out.toString(ISO_8859_1).contains("raise --max-length. Before that: 1 byte in 1 message written"));
         }
+    }
+
+    @Test
+    void shouldDropHalfALineIfASignalEndsTheProducerFirst() throws Exception {
+        final ByteBuffer text = ISO_8859_1.encode("whole\nhal");
+        final ReadableByteChannel producer = new ReadableByteChannel() {
+            @Override
+            public int read(final ByteBuffer target) {
+                if (text.hasRemaining()) {
+                    target.put(text);
+                    return text.limit();
+                }
+                Thread.currentThread().interrupt(); // stands for the signal
+                return -1;
+            }
+
+            @Override
+            public boolean isOpen() {
+                return true;
+            }
+
+            @Override
+            public void close() {}
+        };
+        final ByteArrayOutputStream out = new ByteArrayOutputStream();
+        start("write --lines", producer, out, out).get();
+        assertEquals("whole\n", out("read"));
+        assertTrue(out.toString(ISO_8859_1).contains("an incomplete message of 3 bytes was not written"));
     }
 
     @Test
