@@ -304,7 +304,9 @@ final class SinkLane extends Lane {
     void recordRefusal(final SessionException failure) {
         if (status == null && journal() != null) {
             try {
-                sourceStatus().failure(failure.getMessage());
+                final PeerStatus source = sourceStatus();
+                source.streaming(false);
+                source.failure(failure.getMessage());
             } catch (final UncheckedIOException e) {
                 stream.report(stream.directory + ": " + sink.describe(e));
             }

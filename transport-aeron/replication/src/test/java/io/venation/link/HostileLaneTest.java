@@ -150,7 +150,7 @@ final class HostileLaneTest extends LinkSites {
             final UnsafeBuffer bytes = new UnsafeBuffer(new byte[FramePrefix.LENGTH + SealedFrameLayout.FRAME_OFFSET]);
             bytes.putLong(0, prefix, ByteOrder.LITTLE_ENDIAN);
             while (session.framePublication().offer(bytes) == Publication.BACK_PRESSURED) {
-                Thread.yield();
+                Thread.onSpinWait();
             }
             ping(session);
         };
