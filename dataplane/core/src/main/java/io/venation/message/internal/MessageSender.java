@@ -84,9 +84,7 @@ public final class MessageSender {
     public long offer(final DirectBuffer buffer, final int offset, final int length, final long position) {
         check(length, position);
         Objects.checkFromIndexSize(offset, length, buffer.capacity());
-        if (length <= MessageLayout.WHOLE_LIMIT
-                && (options.sendsInOffer() ? !isStalled : queue.isEmpty())
-                && outlet.state() == 0) {
+        if (length <= MessageLayout.WHOLE_LIMIT && queue.isEmpty() && outlet.state() == 0) {
             long ticket = packDirectly(buffer, offset, length, position);
             if (ticket == 0 && options.sendsInOffer() && doWork() > 0) {
                 ticket = packDirectly(buffer, offset, length, position);
@@ -105,13 +103,10 @@ public final class MessageSender {
             return 0;
         }
         try {
-            if (isClosed || sentCount < sealedCount) {
-                return 0;
-            }
-            if (!queue.isEmpty()) {
-                queue.drain();
-            }
-            if (!queue.isEmpty() || !encoder.add(buffer, offset, length, position)) {
+            if (isClosed
+                    || sentCount < sealedCount
+                    || !queue.isEmpty()
+                    || !encoder.add(buffer, offset, length, position)) {
                 return 0;
             }
             final long count = directCount.getPlain() + 1;

@@ -54,14 +54,9 @@ public final class SendingThread implements AutoCloseable {
     private void run() {
         int napCount = NAP_COUNT;
         while (!isClosed) {
-            final int frameCount = doWork();
-            if (frameCount > 0) {
+            if (doWork() > 0) {
                 napCount = 0;
-            }
-            if (frameCount >= MessageEncoder.BATCH_LIMIT) {
-                continue;
-            }
-            if (napCount < NAP_COUNT) {
+            } else if (napCount < NAP_COUNT) {
                 napCount++;
                 LockSupport.parkNanos(1);
             } else if (!sleep()) {
