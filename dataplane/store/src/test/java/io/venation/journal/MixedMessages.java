@@ -53,15 +53,18 @@ final class MixedMessages {
         final StreamEnd end = end(directory, journal);
         final MessageEncoder encoder = new MessageEncoder(new FrameSealer(kernels, Suite.DEFAULT, true), end);
         final List<Message> messages = new ArrayList<>();
-        for (final int length : lengths) {
-            final Message message = new Message(end.number() + messages.size(), length);
-            assertTrue(encoder.add(new UnsafeBuffer(message.bytes()), 0, length, MessageLayout.NO_POSITION));
-            if (journal.append(encoder.address(0), SealedFrameLayout.STRIDE, encoder.seal(1)) < 0) {
-                break;
+        try {
+            for (final int length : lengths) {
+                final Message message = new Message(end.number() + messages.size(), length);
+                assertTrue(encoder.add(new UnsafeBuffer(message.bytes()), 0, length, MessageLayout.NO_POSITION));
+                if (journal.append(encoder.address(0), SealedFrameLayout.STRIDE, encoder.seal(1)) < 0) {
+                    break;
+                }
+                messages.add(message);
             }
-            messages.add(message);
+        } finally {
+            Reference.reachabilityFence(encoder);
         }
-        Reference.reachabilityFence(encoder);
         return messages;
     }
 

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class HostileLaneTest extends LinkSites {
     private static final byte[] ZEROES = new byte[2_000];
 
-    private record Script(String reason, List<Consumer<Session>> messages) {}
+    record Script(String reason, List<Consumer<Session>> messages) {}
 
     private static Consumer<Session> lane(final int id) {
         return session -> session.out().begin(new LaneSwitchEncoder()).lane(id);

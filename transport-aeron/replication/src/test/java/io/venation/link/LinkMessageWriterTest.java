@@ -31,6 +31,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -94,7 +95,7 @@ final class LinkMessageWriterTest {
                 claim.buffer().putInt(4, count++);
                 claim.commit();
             } else {
-                Thread.yield();
+                LockSupport.parkNanos(1);
             }
         }
         return count;

@@ -9,6 +9,10 @@ import io.aeron.Subscription;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.hashing.Kernels;
+import io.venation.receipt.Suite;
+import io.venation.seal.FrameSealer;
+import io.venation.seal.FrameVerifier;
 import io.venation.transfer.Turns;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -56,6 +60,24 @@ final class FramePublicationTest {
     private void open(final String channel) throws Exception {
         subscription = stream.subscribe(channel);
         publication = stream.publish(channel);
+    }
+
+    @Test
+    void shouldPassOnSealedFramesToAnImageThatSkipsSequences() throws Exception {
+        final Subscription raw = stream.plane.aeron().addSubscription(TestStream.WHOLE, stream.streamId);
+        open(TestStream.WHOLE);
+        Turns.until(raw::isConnected);
+        final FrameImage image = new FrameImage(
+                raw.imageAtIndex(0), () -> new FrameVerifier(Kernels.select(), Suite.DEFAULT), 0, null, null);
+        claim(1);
+        batch.frame(0).buffer().putLong(0, 4);
+        new FrameSealer(Kernels.select(), Suite.DEFAULT, true)
+                .seal(batch.frame(0).sealedAddress(), SealedFrameLayout.STRIDE, 1, 7, new int[] {Long.BYTES});
+        batch.markSealed();
+        commit();
+        image.skip(7);
+        Turns.until(() -> image.poll((_, receipt, _) -> assertEquals(7, receipt.sequence()), 1) == 1);
+        assertEquals(Long.BYTES, publication.counters().payloadBytes());
     }
 
     /** Claims frames. If there is no space, the subscriber polls. */

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -82,7 +83,7 @@ final class MessageStreamTest {
 
     private static void send(final MessagePublication publication, final int offset, final int length) {
         while (publication.offer(DATA, offset, length) < 0 && !publication.isClosed()) {
-            Thread.yield();
+            LockSupport.parkNanos(1);
         }
     }
 
@@ -211,8 +212,11 @@ final class MessageStreamTest {
         encoder.add(DATA, 0, length, -1);
         encoder.seal(0);
         final byte[] bytes = new byte[ShortFrames.length(encoder.address(0))];
-        OffHeap.get(encoder.address(0), bytes, 0, bytes.length);
-        Reference.reachabilityFence(encoder);
+        try {
+            OffHeap.get(encoder.address(0), bytes, 0, bytes.length);
+        } finally {
+            Reference.reachabilityFence(encoder);
+        }
         return new UnsafeBuffer(bytes);
     }
 

@@ -5,6 +5,7 @@ import io.venation.seal.ResultCode;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
@@ -220,7 +221,7 @@ public final class MessageSender {
 
     private void lock() {
         while (!tryLock()) {
-            Thread.yield();
+            LockSupport.parkNanos(1);
         }
     }
 

@@ -82,6 +82,7 @@ public final class LinkWriteCommand extends StorageCommand {
     private KeepOption keep;
 
     @Mixin
+    @SuppressWarnings("UnusedVariable") // picocli takes its option
     private ConfigFile config;
 
     @Override
