@@ -87,7 +87,7 @@ final class SealPoolTest {
                 FrameKernels.class.getClassLoader(),
                 new Class<?>[] {FrameKernels.class},
                 (proxy, method, arguments) -> {
-                    if (!method.getName().equals("identify")) {
+                    if (!method.getName().equals("identifyPadded")) {
                         return method.invoke(kernels, arguments);
                     }
                     before.run();
