@@ -151,6 +151,7 @@ public final class SecureListener implements AutoCloseable {
         Thread.ofPlatform().daemon().name("tls-accept").start(listener::accept);
         // Strangers can keep the carriers of virtual threads busy, and this thread ends their connections.
         Thread.ofPlatform().daemon().name("tls-timer").start(listener::watch);
+        CarrierWatch.start(() -> listener.isClosed);
         return listener;
     }
 
