@@ -10,19 +10,22 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /**
- * Connects two network namespaces with an emulated line, and runs commands at its two ends. The emulator is {@code line.c}.
+ * Connects two network namespaces with an emulated line, and runs commands at its two ends. The line is a WAN, whose
+ * emulator is {@code line.c}, or a virtual Ethernet cable.
  *
  * <p>The namespaces and all processes end with this object, and also if this JVM is killed. One thread.
  */
 public final class EmulatedLine implements AutoCloseable {
     /** Describes one end of the line. */
-    enum Site {
+    public enum Site {
         A("10.77.0.1"),
         B("10.77.0.2");
 
@@ -32,20 +35,20 @@ public final class EmulatedLine implements AutoCloseable {
             this.address = address;
         }
 
-        String address() {
+        public String address() {
             return address;
         }
     }
 
     /** Refers to a process at one end of the line. Its output is in files, so that it never waits for a reader. */
-    record Command(String name, Process process, Path out, Path err) {
+    public record Command(String name, Process process, Path out, Path err) {
         /** Waits until the process has printed a text on standard error. */
-        void awaitGreeting(final String text) throws IOException, InterruptedException {
+        public void awaitGreeting(final String text) throws IOException, InterruptedException {
             await(err, text);
         }
 
         /** Waits until the process has printed a line on standard output. */
-        void awaitOutput() throws IOException, InterruptedException {
+        public void awaitOutput() throws IOException, InterruptedException {
             await(out, "\n");
         }
 
@@ -72,7 +75,7 @@ public final class EmulatedLine implements AutoCloseable {
         }
 
         /** Waits for the end of the process and returns its standard output. */
-        String output() throws IOException, InterruptedException {
+        public String output() throws IOException, InterruptedException {
             endsWithin(Long.MAX_VALUE);
             if (process.exitValue() != 0) {
                 throw failure();
@@ -81,18 +84,34 @@ public final class EmulatedLine implements AutoCloseable {
         }
 
         /** Ends the process and returns its standard output. */
-        String end() throws IOException, InterruptedException {
+        public String end() throws IOException, InterruptedException {
             process.destroy();
             process.waitFor();
             return Files.readString(out);
         }
 
+        /** Fails if the process has ended. */
+        public void requireAlive() throws IOException {
+            if (!process.isAlive()) {
+                throw failure();
+            }
+        }
+
         private CommandFailure failure() throws IOException {
+            Interruption.require(); // Ctrl-C in a terminal ends the process too
             final List<String> lines = Files.readAllLines(err);
             return new CommandFailure(name + " ended with exit code " + process.exitValue()
                     + (lines.isEmpty() ? "" : ": " + lines.getLast()));
         }
     }
+
+    @FunctionalInterface
+    private interface Wiring {
+        void connect(EmulatedLine line) throws IOException, InterruptedException;
+    }
+
+    /** The length of the longest IP packet on the cable. */
+    public static final int ETHERNET_MTU = 1_500;
 
     private static final long POLL_MS = 5;
     /** The bits of CAP_NET_ADMIN and CAP_SYS_ADMIN. */
@@ -101,7 +120,7 @@ public final class EmulatedLine implements AutoCloseable {
     private final Path folder;
     private final Path program;
     private final Process emulator;
-    private final String[] namespaces = new String[Site.values().length];
+    private final Map<Site, String> namespaces = new EnumMap<>(Site.class);
     private final List<Process> processes = new ArrayList<>();
     private int commandCount;
     /** Option for each JVM that starts later, or null. */
@@ -119,11 +138,17 @@ public final class EmulatedLine implements AutoCloseable {
      * @return one line, or null if it can.
      */
     public static String unavailabilityCause() {
+        final String cause = ethernetUnavailabilityCause();
+        if (cause == null && !Files.exists(Path.of("/dev/net/tun"))) {
+            return "/dev/net/tun is missing: run 'modprobe tun' (containers: --device /dev/net/tun --cap-add NET_ADMIN)";
+        }
+        return cause;
+    }
+
+    /** Returns why {@link #startEthernet} cannot work, with the remedy, or null. */
+    public static String ethernetUnavailabilityCause() {
         if ((capabilities() & NEEDED_CAPABILITIES) != NEEDED_CAPABILITIES) {
             return "an emulated line needs Linux and root: run the command with sudo (containers: --privileged)";
-        }
-        if (!Files.exists(Path.of("/dev/net/tun"))) {
-            return "/dev/net/tun is missing: run 'modprobe tun' (containers: --device /dev/net/tun --cap-add NET_ADMIN)";
         }
         if (!isCommand("cc")) {
             return "cc is missing: install a C compiler (Debian: apt install gcc)";
@@ -142,7 +167,8 @@ public final class EmulatedLine implements AutoCloseable {
         }
     }
 
-    private static boolean isCommand(final String name) {
+    /** Returns whether a program is on the search path. */
+    public static boolean isCommand(final String name) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
     }
@@ -153,7 +179,7 @@ public final class EmulatedLine implements AutoCloseable {
      * @param folder for the program.
      * @return the program.
      */
-    static Path compile(final Path folder) throws IOException, InterruptedException {
+    public static Path compile(final Path folder) throws IOException, InterruptedException {
         final Path source = folder.resolve("line.c");
         try (InputStream in = EmulatedLine.class.getResourceAsStream("line.c")) {
             Files.copy(in, source);
@@ -176,6 +202,18 @@ public final class EmulatedLine implements AutoCloseable {
             throws IOException, InterruptedException {
         final List<String> command = new ArrayList<>(List.of(program.toString(), "run"));
         command.addAll(settings.arguments(seed));
+        return open(program, folder, command, EmulatedLine::connectWan);
+    }
+
+    /** Starts a line that is a veth pair. It has no delay, and only the processors limit its rate. */
+    public static EmulatedLine startEthernet(final Path program, final Path folder, final boolean hasOffloads)
+            throws IOException, InterruptedException {
+        return open(program, folder, List.of(program.toString(), "hold"), line -> line.connectEthernet(hasOffloads));
+    }
+
+    private static EmulatedLine open(
+            final Path program, final Path folder, final List<String> command, final Wiring wiring)
+            throws IOException, InterruptedException {
         final EmulatedLine line = new EmulatedLine(
                 folder,
                 program,
@@ -184,7 +222,8 @@ public final class EmulatedLine implements AutoCloseable {
                         .start());
         boolean isReady = false;
         try {
-            line.connect();
+            line.readNamespaces();
+            wiring.connect(line);
             isReady = true;
             return line;
         } finally {
@@ -194,17 +233,48 @@ public final class EmulatedLine implements AutoCloseable {
         }
     }
 
-    private void connect() throws IOException, InterruptedException {
+    private void readNamespaces() throws IOException {
         final BufferedReader paths = emulator.inputReader();
         for (final Site site : Site.values()) {
-            namespaces[site.ordinal()] = paths.readLine();
-            if (namespaces[site.ordinal()] == null) {
+            namespaces.put(site, paths.readLine());
+            if (namespaces.get(site) == null) {
                 throw new CommandFailure("the emulator of the line did not start: see the message above");
             }
         }
+    }
+
+    private void addAddresses(final Site site) throws IOException, InterruptedException {
+        run(site, "ip", "link", "set", "lo", "up");
+        run(site, "ip", "address", "add", site.address() + "/24", "dev", "line");
+    }
+
+    private void connectEthernet(final boolean hasOffloads) throws IOException, InterruptedException {
+        run(
+                Site.A,
+                "ip",
+                "link",
+                "add",
+                "name",
+                "line",
+                "type",
+                "veth",
+                "peer",
+                "name",
+                "line",
+                "netns",
+                namespaces.get(Site.B));
         for (final Site site : Site.values()) {
-            run(site, "ip", "link", "set", "lo", "up");
-            run(site, "ip", "address", "add", site.address() + "/24", "dev", "line");
+            addAddresses(site);
+            run(site, "ip", "link", "set", "line", "up", "mtu", Integer.toString(ETHERNET_MTU));
+            if (!hasOffloads) {
+                run(site, program.toString(), "no-offloads");
+            }
+        }
+    }
+
+    private void connectWan() throws IOException, InterruptedException {
+        for (final Site site : Site.values()) {
+            addAddresses(site);
             run(site, "ip", "link", "set", "line", "up", "txqueuelen", "10000"); // packets wait in the line's own queue
             run(
                     site,
@@ -226,8 +296,9 @@ public final class EmulatedLine implements AutoCloseable {
         javaOption = option;
     }
 
-    private void run(final Site site, final String... command) throws IOException, InterruptedException {
-        start(site, String.join(" ", command), List.of(command)).output();
+    /** Runs a program to its end, and returns its standard output. */
+    public String run(final Site site, final String... command) throws IOException, InterruptedException {
+        return start(site, String.join(" ", command), List.of(command)).output();
     }
 
     /** Starts a {@code venation} command as users do, with the launcher that started this process if there was one. */
@@ -246,8 +317,9 @@ public final class EmulatedLine implements AutoCloseable {
         return start(site, String.join(" ", arguments), ChildJvm.command(mainClass, arguments));
     }
 
-    private Command start(final Site site, final String name, final List<String> command) throws IOException {
-        final List<String> words = new ArrayList<>(List.of(program.toString(), "exec", namespaces[site.ordinal()]));
+    /** Starts a program. The name stands for it in errors. */
+    public Command start(final Site site, final String name, final List<String> command) throws IOException {
+        final List<String> words = new ArrayList<>(List.of(program.toString(), "exec", namespaces.get(site)));
         words.addAll(command);
         final int number = commandCount++;
         final Path out = folder.resolve(number + ".out");

@@ -4,23 +4,20 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.aeron.driver.Configuration;
 import io.venation.bench.internal.measure.Check;
 import io.venation.bench.internal.measure.Machine;
+import io.venation.bench.internal.measure.RandomFile;
 import io.venation.bench.internal.wan.EmulatedLine.Command;
 import io.venation.bench.internal.wan.EmulatedLine.Site;
 import io.venation.cli.Interruption;
 import io.venation.frame.LatticeFrame;
 import io.venation.journal.JournalDirectory;
 import io.venation.nativehash.ProcessDirectory;
-import io.venation.security.KeyDirectory;
-import io.venation.security.TrustedNode;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -36,6 +33,7 @@ final class LineTransfers {
     private static final int DEFAULT_RMEM_MAX = 212_992;
 
     private final Path folder;
+    private final SiteKeys siteKeys;
     private final Path emulator;
     private final Path file;
     private final Path smallFile;
@@ -55,40 +53,10 @@ final class LineTransfers {
     LineTransfers(final Path folder, final long byteCount) throws IOException, InterruptedException {
         this.folder = folder.toRealPath();
         this.byteCount = byteCount;
-        trust(Site.A, Site.B);
-        trust(Site.B, Site.A);
+        siteKeys = new SiteKeys(this.folder);
         emulator = EmulatedLine.compile(folder);
-        file = write(folder.resolve("file"), byteCount);
-        smallFile = write(folder.resolve("small"), byteCount / 10);
-    }
-
-    private static Path write(final Path file, final long byteCount) throws IOException {
-        final SplittableRandom random = new SplittableRandom(12_288);
-        final byte[] block = new byte[1 << 16];
-        try (OutputStream out = Files.newOutputStream(file)) {
-            for (long left = byteCount; left > 0; left -= block.length) {
-                random.nextBytes(block);
-                out.write(block, 0, (int) Math.min(left, block.length));
-            }
-        }
-        return file;
-    }
-
-    private KeyDirectory keys(final Site site) {
-        return new KeyDirectory(folder.resolve("keys-" + site), new char[0]);
-    }
-
-    /** Allows another site all requests of these transfers. */
-    private void trust(final Site site, final Site other) throws IOException {
-        final String permissions = "send:" + folder + ",store-read,read:journal-a";
-        final TrustedNode node =
-                new TrustedNode(other.name(), keys(other).key().id(), TrustedNode.parsePermissions(permissions), "");
-        keys(site).changeTrusted(nodes -> nodes.with(node));
-    }
-
-    /** Returns the option of a command for its keys. */
-    private String keysOption(final Site site) {
-        return "--keys=" + keys(site).path();
+        file = RandomFile.write(folder.resolve("file"), byteCount);
+        smallFile = RandomFile.write(folder.resolve("small"), byteCount / 10);
     }
 
     private EmulatedLine line(final LineSettings settings, final int seed) throws IOException, InterruptedException {
@@ -120,13 +88,13 @@ final class LineTransfers {
         final Command receiver = line.startVenation(
                 Site.B,
                 "receive",
-                isOpen ? "--open" : keysOption(Site.B),
+                isOpen ? "--open" : siteKeys.option(Site.B),
                 "--listen",
                 address,
                 "--into",
                 inbox.toString());
         receiver.awaitGreeting("until interrupted");
-        final String option = isOpen ? "--open" : keysOption(Site.A);
+        final String option = isOpen ? "--open" : siteKeys.option(Site.A);
         // A receiver runs for a long time, so the measurement begins after it has compiled its code.
         line.startVenation(Site.A, "send", option, smallFile.toString(), "--to", address)
                 .output();
@@ -170,8 +138,8 @@ final class LineTransfers {
         final String source = folder.resolve("source").toString();
         final String target = folder.resolve("target").toString();
         final String smallTarget = folder.resolve("small-target").toString();
-        final String keys = isOpen ? "--open" : keysOption(Site.B);
-        final String serverKeys = isOpen ? "--open" : keysOption(Site.A);
+        final String keys = isOpen ? "--open" : siteKeys.option(Site.B);
+        final String serverKeys = isOpen ? "--open" : siteKeys.option(Site.A);
         try (EmulatedLine line = line(settings, seed)) {
             if (roots.isEmpty()) {
                 roots = List.of(put(line, smallFile, source), put(line, file, source));
@@ -237,15 +205,15 @@ final class LineTransfers {
         final String frameCount = Long.toString(framesPerSecond * seconds);
         try (ProcessDirectory disk = ProcessDirectory.create(Path.of(System.getProperty("java.io.tmpdir")));
                 EmulatedLine line = line(settings, 1)) {
-            final String source = disk.path().resolve("journal-a").toString();
+            final String source = disk.path().resolve(SiteKeys.STREAM).toString();
             final String sink = disk.path().resolve("journal-b").toString();
-            final List<String> words = new ArrayList<>(
-                    List.of("link", "source", isOpen ? "--open" : keysOption(Site.A), source, "--listen", address));
+            final List<String> words = new ArrayList<>(List.of(
+                    "link", "source", isOpen ? "--open" : siteKeys.option(Site.A), source, "--listen", address));
             if (parity > 0) {
                 words.add("--parity=" + parity);
             }
             line.startVenation(Site.A, words.toArray(String[]::new)).awaitGreeting("until interrupted");
-            line.startVenation(Site.B, "link", "sink", isOpen ? "--open" : keysOption(Site.B), address, sink)
+            line.startVenation(Site.B, "link", "sink", isOpen ? "--open" : siteKeys.option(Site.B), address, sink)
                     .awaitGreeting("until interrupted");
             while (!JournalDirectory.hasJournal(Path.of(sink))) {
                 Interruption.require();

@@ -1,11 +1,14 @@
 /* Emulates a long line between two network namespaces, for every IP protocol. Needs root.
  *
  *   line run RATE DELAY QUEUE LOSS BURST LATE OUTAGE PERIOD SEED
+ *   line hold
  *   line exec NAMESPACE COMMAND...
+ *   line no-offloads
  *
  * `run` creates the namespaces, each with an interface `line`, and prints their paths. Then it forwards packets until its
  * standard input ends. The namespaces have no name, so the kernel removes them after
  * the last process in them has ended. `exec` runs a command in a namespace and ends it if the caller dies.
+ * `hold` is like `run`, but creates no interfaces. `no-offloads` switches off all optional features of the interface `line`.
  *
  * Each direction has a transmitter with a rate and a finite queue, followed by a delay:
  *   RATE   bits per second
@@ -20,7 +23,9 @@
  */
 #define _GNU_SOURCE
 #include <fcntl.h>
+#include <linux/ethtool.h>
 #include <linux/if_tun.h>
+#include <linux/sockios.h>
 #include <net/if.h>
 #include <poll.h>
 #include <sched.h>
@@ -31,6 +36,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
+#include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -38,6 +44,7 @@
 #define SLOTS (1 << 16)
 #define LATE_NS 2000000
 #define BATCH 64
+#define FEATURE_BLOCKS 16 /* of 32 features each; more than the kernel has */
 #define PAUSE_NS 200000 /* a wake-up for each packet would take the processors away from the programs at the ends */
 #define LIGHT_PACKETS 64 /* with fewer packets under way, each arrives on time */
 #define BULK_PACKETS 512 /* with so many packets under way, the pause is longer */
@@ -99,16 +106,26 @@ static int is_cut(int64_t t) {
     return offset_ns >= begin_ns && offset_ns < begin_ns + outage_ns;
 }
 
-/* Creates a namespace, prints its path and returns the device that carries its packets. */
-static int create_site(void) {
+/* Enters a new namespace, and returns a descriptor that keeps it alive. */
+static int create_namespace(void) {
     if (unshare(CLONE_NEWNET) < 0) fail("cannot create a network namespace");
     int namespace = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
     if (namespace < 0) fail("/proc/self/ns/net");
+    return namespace;
+}
+
+static void print_path(int namespace) {
+    printf("/proc/%d/fd/%d\n", getpid(), namespace);
+}
+
+/* Creates a namespace, prints its path and returns the device that carries its packets. */
+static int create_site(void) {
+    int namespace = create_namespace();
     int device = open("/dev/net/tun", O_RDWR | O_NONBLOCK | O_CLOEXEC);
     if (device < 0) fail("/dev/net/tun");
     struct ifreq r = {.ifr_name = "line", .ifr_flags = IFF_TUN | IFF_NO_PI};
     if (ioctl(device, TUNSETIFF, &r) < 0) fail("cannot create a network interface");
-    printf("/proc/%d/fd/%d\n", getpid(), namespace);
+    print_path(namespace);
     return device;
 }
 
@@ -209,6 +226,34 @@ static int run(char **arguments) {
     return 0;
 }
 
+static int hold(void) {
+    print_path(create_namespace());
+    print_path(create_namespace());
+    fflush(stdout);
+    while (getchar() != EOF) {
+    }
+    return 0;
+}
+
+static int switch_offloads_off(void) {
+    struct ethtool_gfeatures *get = calloc(1, sizeof *get + FEATURE_BLOCKS * sizeof get->features[0]);
+    struct ethtool_sfeatures *set = calloc(1, sizeof *set + FEATURE_BLOCKS * sizeof set->features[0]);
+    if (!get || !set) fail("memory");
+    int control = socket(AF_INET, SOCK_DGRAM, 0);
+    get->cmd = ETHTOOL_GFEATURES;
+    get->size = FEATURE_BLOCKS;
+    struct ifreq r = {.ifr_name = "line", .ifr_data = (void *)get};
+    if (control < 0 || ioctl(control, SIOCETHTOOL, &r) < 0 || get->size > FEATURE_BLOCKS) fail("cannot read the offloads");
+    set->cmd = ETHTOOL_SFEATURES;
+    set->size = get->size;
+    for (uint32_t i = 0; i < get->size; i++) set->features[i].valid = get->features[i].available;
+    r.ifr_data = (void *)set;
+    if (ioctl(control, SIOCETHTOOL, &r) != 0) fail("cannot switch the offloads off");
+    free(get);
+    free(set);
+    return 0;
+}
+
 static int exec_in(const char *path, char **command) {
     pid_t caller = getppid();
     int namespace = open(path, O_RDONLY | O_CLOEXEC);
@@ -221,8 +266,12 @@ static int exec_in(const char *path, char **command) {
 
 int main(int count, char **arguments) {
     if (count == 11 && !strcmp(arguments[1], "run")) return run(arguments + 2);
+    if (count == 2 && !strcmp(arguments[1], "hold")) return hold();
+    if (count == 2 && !strcmp(arguments[1], "no-offloads")) return switch_offloads_off();
     if (count > 3 && !strcmp(arguments[1], "exec")) return exec_in(arguments[2], arguments + 3);
     fprintf(stderr, "usage: line run RATE DELAY QUEUE LOSS BURST LATE OUTAGE PERIOD SEED\n"
-                    "       line exec NAMESPACE COMMAND...\n");
+                    "       line hold\n"
+                    "       line exec NAMESPACE COMMAND...\n"
+                    "       line no-offloads\n");
     return 2;
 }

@@ -1,0 +1,38 @@
+package io.venation.bench.internal.wan;
+
+import io.venation.bench.internal.wan.EmulatedLine.Site;
+import io.venation.security.KeyDirectory;
+import io.venation.security.TrustedNode;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Creates the keys of both ends of a line. Each allows the other all requests of the benchmarks. */
+public final class SiteKeys {
+    /** The name of the journal that a site may copy. */
+    public static final String STREAM = "journal-a";
+
+    private final Path folder;
+
+    /** Creates the keys in a folder, to which each site may also send files. */
+    public SiteKeys(final Path folder) throws IOException {
+        this.folder = folder;
+        trust(Site.A, Site.B);
+        trust(Site.B, Site.A);
+    }
+
+    private KeyDirectory keys(final Site site) {
+        return new KeyDirectory(folder.resolve("keys-" + site), new char[0]);
+    }
+
+    private void trust(final Site site, final Site other) throws IOException {
+        final String permissions = "send:" + folder + ",store-read,read:" + STREAM;
+        final TrustedNode node =
+                new TrustedNode(other.name(), keys(other).key().id(), TrustedNode.parsePermissions(permissions), "");
+        keys(site).changeTrusted(nodes -> nodes.with(node));
+    }
+
+    /** Returns the option of a command for its keys. */
+    public String option(final Site site) {
+        return "--keys=" + keys(site).path();
+    }
+}
