@@ -4,6 +4,7 @@ import io.venation.bench.internal.handshake.BenchHandshakeCommand;
 import io.venation.bench.internal.kernel.BenchKernelsCommand;
 import io.venation.bench.internal.kernel.BenchPlotCommand;
 import io.venation.bench.internal.kernel.BenchScalingCommand;
+import io.venation.bench.internal.lan.BenchLanCommand;
 import io.venation.bench.internal.ledger.BenchCutCommand;
 import io.venation.bench.internal.ledger.BenchLedgerCommand;
 import io.venation.bench.internal.ledger.BenchTransactionsCommand;
@@ -58,6 +59,7 @@ import picocli.CommandLine.Spec;
             BenchStoreCommand.class,
             BenchSyncCommand.class,
             BenchLinkCommand.class,
+            BenchLanCommand.class,
             BenchGuardCommand.class
         })
 public final class BenchCommand implements VenationCommand {

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Prepares JVMs whose jars differ from those of this one. */
-final class ClassPath {
+public final class ClassPath {
     private ClassPath() {}
 
     /** Returns the jar or the folder that contains a class. */
-    static Path of(final Class<?> type) {
+    public static Path of(final Class<?> type) {
         try {
             return Path.of(
                     type.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -24,7 +24,7 @@ final class ClassPath {
         }
     }
 
-    static boolean hasJar(final Path folder, final String prefix) throws IOException {
+    public static boolean hasJar(final Path folder, final String prefix) throws IOException {
         if (!Files.isDirectory(folder)) {
             return false;
         }
@@ -35,7 +35,7 @@ final class ClassPath {
     }
 
     /** Returns a command with the options of this JVM, except those that name files of this build. */
-    static List<String> command(final List<String> entries, final String main, final String... arguments) {
+    public static List<String> command(final List<String> entries, final String main, final String... arguments) {
         final List<String> command = new ArrayList<>(ChildJvm.command(main, arguments));
         command.removeIf(word -> word.startsWith("-XX:AOTCache=") || word.startsWith("-Dvenation.native.library="));
         command.set(command.indexOf("-cp") + 1, String.join(File.pathSeparator, entries));

@@ -11,16 +11,27 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Collects the values of all rounds, and prints their medians. It divides the first variant of a quantity by each other one. */
-final class Figures {
-    static final String VENATION = "venation";
+public final class Figures {
+    public static final String VENATION = "venation";
     static final String RATE = "messages/s";
 
-    private record Quantity(String what, int length, String unit) {}
+    private record Quantity(String what, long length, String unit) {}
 
     private final Map<Quantity, Map<String, List<Double>>> quantities = new LinkedHashMap<>();
 
+    private final String lengthField;
+
+    Figures() {
+        this("message_bytes");
+    }
+
+    /** Creates figures whose length has this name in JSON. */
+    public Figures(final String lengthField) {
+        this.lengthField = lengthField;
+    }
+
     /** Adds the value of one round. Ends the benchmark after Ctrl-C. */
-    void add(final String what, final int length, final String variant, final double value, final String unit) {
+    public void add(final String what, final long length, final String variant, final double value, final String unit) {
         Interruption.require();
         quantities
                 .computeIfAbsent(new Quantity(what, length, unit), _ -> new LinkedHashMap<>())
@@ -29,7 +40,7 @@ final class Figures {
     }
 
     /** Prints the figures below a description of their conditions. */
-    void print(final BenchOutput output, final String setting) {
+    public void print(final BenchOutput output, final String setting) {
         output.line("");
         output.line("%s", setting);
         quantities.forEach((quantity, variants) -> {
@@ -51,7 +62,7 @@ final class Figures {
         });
     }
 
-    private static void print(
+    private void print(
             final BenchOutput output,
             final String setting,
             final Quantity quantity,
@@ -60,7 +71,7 @@ final class Figures {
         final Spread spread =
                 Spread.of(values.stream().mapToDouble(Double::doubleValue).toArray());
         final Map<String, Object> row = output.row(quantity.what, variant);
-        row.put("message_bytes", quantity.length);
+        row.put(lengthField, quantity.length);
         row.put("setting", setting);
         row.put("unit", quantity.unit);
         row.putAll(spread.json());

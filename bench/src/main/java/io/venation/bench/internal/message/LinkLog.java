@@ -8,6 +8,7 @@ import io.venation.link.LinkMessageWriter;
 import io.venation.message.MessageHandler;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.agrona.DirectBuffer;
 
 /** Writes messages to a journal, and reads them back from that journal or from its copy. */
@@ -46,6 +47,13 @@ final class LinkLog extends MessageLog {
     @Override
     protected void flush() {
         Progress.await("an acknowledgement", () -> writer.isAcknowledged(ticket));
+    }
+
+    /** Waits as an application does, without the polling of {@link #flush}. */
+    void awaitAcknowledged() throws InterruptedException {
+        if (!writer.awaitAcknowledged(ticket, Duration.ofSeconds(1))) {
+            flush();
+        }
     }
 
     @Override

@@ -62,6 +62,12 @@ public abstract class MessageLog implements AutoCloseable {
         readBack();
     }
 
+    /** Appends one message, without waiting for its acknowledgement. {@link #readBack} checks it. */
+    final void appendNext(final Payload content) {
+        payload = content;
+        appendUpTo(writtenCount + 1);
+    }
+
     final long count() {
         return writtenCount;
     }
@@ -73,7 +79,7 @@ public abstract class MessageLog implements AutoCloseable {
         writtenCount = end;
     }
 
-    private void readBack() throws IOException, InterruptedException, ExecutionException {
+    final void readBack() throws IOException, InterruptedException, ExecutionException {
         read(readCount);
         Check.that(
                 readCount == writtenCount,

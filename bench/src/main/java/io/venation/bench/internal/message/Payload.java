@@ -41,7 +41,7 @@ public final class Payload {
     }
 
     /** Checks the length, both ends and a word of each cache line. This is for receivers whose time is measured. */
-    void checkSample(final long number, final DirectBuffer buffer, final int offset, final int length) {
+    public void checkSample(final long number, final DirectBuffer buffer, final int offset, final int length) {
         compare(number, buffer, offset, length, BitUtil.CACHE_LINE_LENGTH);
     }
 

@@ -1,0 +1,62 @@
+package io.venation.bench.internal.lan;
+
+import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.message.Figures;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Lets transfers take turns, and prints their figures. The ratios divide the first transfer by each other one. */
+final class Comparison {
+    /** The table omits threads with a smaller part of the processor time. JSON has all. */
+    private static final double SHOWN_SHARE = 0.01;
+
+    private final String name;
+    private final long byteCount;
+    private final Figures figures = new Figures("bytes");
+    /** Mean seconds for a GB, by transfer and thread. Unlike medians, means add up. */
+    private final Map<String, Map<String, Double>> threads = new LinkedHashMap<>();
+
+    Comparison(final String name, final long byteCount) {
+        this.name = name;
+        this.byteCount = byteCount;
+    }
+
+    void run(final Map<String, Transfer> transfers, final int rounds) throws IOException, InterruptedException {
+        final double gigabytes = byteCount / 1e9;
+        for (int round = 0; round < rounds; round++) {
+            for (final Map.Entry<String, Transfer> transfer : transfers.entrySet()) {
+                final String variant = transfer.getKey();
+                final Turn turn = transfer.getValue().turn();
+                figures.add(name + "-rate", byteCount, variant, Byte.SIZE * gigabytes / turn.seconds(), "Gbit/s");
+                figures.add(name + "-cpu", byteCount, variant, turn.processorSeconds() / gigabytes, "s/GB");
+                figures.add(name + "-machine", byteCount, variant, turn.machineSeconds() / gigabytes, "s/GB");
+                figures.add(name + "-packet", byteCount, variant, turn.packetBytes(), "bytes");
+                final Map<String, Double> costs = threads.computeIfAbsent(variant, _ -> new TreeMap<>());
+                turn.threadSeconds()
+                        .forEach((thread, seconds) -> costs.merge(thread, seconds / gigabytes / rounds, Double::sum));
+            }
+        }
+    }
+
+    void print(final BenchOutput output, final String setting) {
+        figures.print(output, setting);
+        threads.forEach((variant, costs) -> {
+            final Map<String, Object> row = output.row(name + "-threads", variant);
+            row.put("bytes", byteCount);
+            row.put("setting", setting);
+            row.put("unit", "s/GB");
+            row.put("threads", costs);
+            final double total =
+                    costs.values().stream().mapToDouble(Double::doubleValue).sum();
+            output.line("%s-threads of %s", name, variant);
+            costs.entrySet().stream()
+                    .filter(cost -> cost.getValue() > SHOWN_SHARE * total)
+                    .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
+                    .forEach(cost -> output.line(
+                            "  %-26s %7.2f s/GB %3.0f %%",
+                            cost.getKey(), cost.getValue(), 100 * cost.getValue() / total));
+        });
+    }
+}

@@ -1,0 +1,19 @@
+package io.venation.bench.internal.lan;
+
+import java.util.Map;
+
+/**
+ * Contains the cost of one transfer.
+ *
+ * @param seconds          by the clock.
+ * @param processorSeconds of both ends, in user space and in the kernel.
+ * @param machineSeconds   for which the processors were busy with any work.
+ * @param packetBytes      mean length of the packets that have reached the receiver's interface.
+ * @param threadSeconds    the parts of {@code processorSeconds}, by end and name of thread.
+ */
+record Turn(
+        double seconds,
+        double processorSeconds,
+        double machineSeconds,
+        double packetBytes,
+        Map<String, Double> threadSeconds) {}
