@@ -56,6 +56,8 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     private static final int ASK_GROUPS = 64;
     /** Datagrams of lines in one turn of the driver. */
     private static final int TURN_LIMIT = 128;
+    /** After so many datagrams of lines, the socket receives batches. A short transfer would not repay linking {@link ReceiveCall}. */
+    private static final int BATCH_THRESHOLD = 16_384;
 
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -81,6 +83,17 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     private final DataHeaderFlyweight arrived = new DataHeaderFlyweight();
     private final UnsafeBuffer rebuilt = new UnsafeBuffer(0, 0);
     private final DataHeaderFlyweight header = new DataHeaderFlyweight();
+    private final SetupFlyweight setup = new SetupFlyweight();
+    private final RttMeasurementFlyweight measurement = new RttMeasurementFlyweight();
+
+    /** Null while each datagram takes a system call. */
+    private volatile ReceiveBatch batch;
+    /** False after the one attempt, and in the driver of a node. */
+    private boolean mayOpenBatch;
+
+    private long lineDatagramCount;
+    /** Datagrams in this turn of the driver, forged ones too. */
+    private int turnCount;
 
     private final int[] askCounts = new int[ASK_GROUPS];
     private long askResetNs;
@@ -95,15 +108,16 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         super(channel, dispatcher, status, context);
         this.guard = guard;
         clock = context.receiverCachedNanoClock();
-        socket = new SocketPoll(this::receiveRaw, clock, context.sharedIdleStrategy());
+        socket = new SocketPoll(this::readSocket, clock, context.sharedIdleStrategy());
         cipher = keys == null
                 ? null
                 : new DatagramCipher(
                         keys,
                         false,
-                        socket,
+                        this::receiveRaw,
                         clock,
                         context.systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS));
+        mayOpenBatch = guard.nodes() == null;
         isBetweenNodes = guard.nodes() != null && keys == guard.nodes().keys();
         if (cipher != null) {
             ChannelKeys.mark(status);
@@ -161,25 +175,59 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
      * Returns the next datagram for Aeron. On a line, this method first processes waiting data and parity itself. Aeron reads one
      * datagram per turn, and scans the first gap of each image in each turn. A long gap would therefore overflow the socket buffer,
      * which makes more gaps.
+     *
+     * <p>No datagram stays in the batch, because Aeron may not call this method again until the socket has a new one.
      */
     @Override
     public InetSocketAddress receive(final ByteBuffer buffer) {
-        InetSocketAddress source = read(buffer);
-        if (source == null || !socket.driverSleeps()) {
-            return source;
+        if (mayOpenBatch && lineDatagramCount >= BATCH_THRESHOLD && ReceiveCall.isLinked()) {
+            mayOpenBatch = false;
+            batch = ReceiveBatch.open(receiveDatagramChannel);
         }
-        arrived.wrap(buffer);
-        for (int i = 1; i < TURN_LIMIT && source != null && hasData(buffer.position()); i++) {
-            final int length = buffer.position();
-            receivedBytes.getAndAddRelease(length);
-            if (arrived.headerType() == ParityLayout.TYPE) {
-                onParity(arrived, length, source);
-            } else {
-                onDataPacket(arrived, arrived, length, source, 0);
+        turnCount = 0;
+        while (true) {
+            final InetSocketAddress source = read(buffer);
+            if (!hasWaiting() && (source == null || turnCount >= TURN_LIMIT || !socket.driverSleeps())) {
+                return source;
             }
-            source = read(buffer);
+            if (source != null) {
+                if (arrived.byteBuffer() != buffer) {
+                    arrived.wrap(buffer);
+                }
+                if (!hasWaiting() && !hasData(buffer.position())) {
+                    return source;
+                }
+                dispatch(buffer.position(), source);
+            }
         }
-        return source;
+    }
+
+    /** Returns whether the socket receives several datagrams with one system call. Any thread. */
+    boolean receivesBatches() {
+        return batch != null;
+    }
+
+    private boolean hasWaiting() {
+        return receivesBatches() && batch.hasWaiting();
+    }
+
+    /** Processes {@link #arrived} as Aeron's {@code DataTransportPoller} does. */
+    private void dispatch(final int length, final InetSocketAddress source) {
+        receivedBytes.getAndAddRelease(length);
+        if (!isValidFrame(arrived, length)) {
+            return;
+        }
+        receiveHook(arrived, length, source);
+        final int type = arrived.headerType();
+        if (type == HeaderFlyweight.HDR_TYPE_DATA || type == HeaderFlyweight.HDR_TYPE_PAD) {
+            onDataPacket(arrived, arrived, length, source, 0);
+        } else if (type == HeaderFlyweight.HDR_TYPE_SETUP) {
+            setup.wrap(arrived);
+            onSetupMessage(setup, arrived, length, source, 0);
+        } else if (type == HeaderFlyweight.HDR_TYPE_RTTM) {
+            measurement.wrap(arrived);
+            onRttMeasurement(measurement, arrived, length, source, 0);
+        }
     }
 
     private boolean hasData(final int length) {
@@ -190,16 +238,23 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
 
     /** Receives a datagram as it is. Reports one of a retired protocol, because the cipher or Aeron drops it without a message. */
     private InetSocketAddress receiveRaw(final ByteBuffer buffer) {
-        final InetSocketAddress source = super.receive(buffer);
+        if (turnCount++ >= TURN_LIMIT && !hasWaiting()) {
+            return null; // batches that end with forged datagrams must not prolong the turn
+        }
+        final InetSocketAddress source = hasWaiting() ? batch.receive(buffer) : socket.apply(buffer);
         if (source != null && retired.isAnnouncedBy(buffer)) {
             guard.refused(source, RetiredStreams.REASON);
         }
         return source;
     }
 
+    private InetSocketAddress readSocket(final ByteBuffer buffer) {
+        return receivesBatches() ? batch.receive(buffer) : super.receive(buffer);
+    }
+
     /** Receives a datagram, decrypted if the socket requires keys. */
     private InetSocketAddress read(final ByteBuffer buffer) {
-        return cipher == null ? socket.apply(buffer) : cipher.receive(buffer);
+        return cipher == null ? receiveRaw(buffer) : cipher.receive(buffer);
     }
 
     /** Returns whether this endpoint decrypts datagrams that Aeron receives at one of several addresses. */
@@ -388,6 +443,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             image.received(); // the datagram was in the window, so Aeron has written it
             if (line != null) {
                 line.onData(termId, termOffset, image.spanLength(), clock.nanoTime());
+                lineDatagramCount++;
                 line.keep(termId, termOffset, buffer, newLength, image.spanLength());
             }
         }

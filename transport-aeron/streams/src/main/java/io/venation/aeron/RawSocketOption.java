@@ -12,6 +12,11 @@ final class RawSocketOption {
 
     private RawSocketOption() {}
 
+    /** Returns the number of a socket for system calls. Throws as {@link #set} does. */
+    static int descriptor(final DatagramChannel channel) throws ReflectiveOperationException {
+        return (int) Class.forName("sun.nio.ch.SelChImpl").getMethod("getFDVal").invoke(channel);
+    }
+
     /**
      * Calls {@code setsockopt} with an integer.
      *

@@ -18,7 +18,7 @@
  * </pre>
  *
  * <p>{@code ZeroTail} omits the zeros at the end of each datagram on a line, and {@code DatagramBatch} sends several datagrams with
- * one system call.
+ * one system call. {@code ReceiveBatch} receives them in the same way.
  *
  * <p>On channels with {@link io.venation.aeron.ChannelKeys}, both endpoints encrypt and decrypt each datagram where it meets
  * the socket. Everything above works on plain datagrams. In the driver of a node of a network, {@link
