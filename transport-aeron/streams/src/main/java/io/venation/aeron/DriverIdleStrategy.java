@@ -14,7 +14,8 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 /**
  * Lets the driver's thread wait for datagrams. Between those of another machine it sleeps, because a turn without a datagram
  * costs as much as one with a datagram. For peers on this machine it uses the strategy of the profile. If that strategy
- * sleeps at all, the thread sleeps longer while the process is quiet: see {@link LineLoad}.
+ * sleeps at all, the thread sleeps longer while the process is quiet: see {@link LineLoad}. On a line, a
+ * {@link SendBurst} follows each turn with work.
  */
 final class DriverIdleStrategy implements IdleStrategy {
     /** Socket buffers of the default size hold what 5 Gbit/s bring in this time. */
@@ -26,6 +27,8 @@ final class DriverIdleStrategy implements IdleStrategy {
     private final ReceiveGuard guard;
     private final LineLoad load;
     private final MediaDriver.Context context;
+    /** Null until the driver has a line. */
+    private SendBurst burst;
 
     DriverIdleStrategy(
             final ReceiveGuard guard, final LineLoad load, final MediaDriver.Context context, final Profile.Idle idle) {
@@ -58,6 +61,12 @@ final class DriverIdleStrategy implements IdleStrategy {
         if (workCount > 0) {
             reset();
             line.idle(workCount);
+            if (sleeps()) {
+                if (burst == null) {
+                    burst = SendBurst.of(context);
+                }
+                burst.run();
+            }
         } else {
             idle();
         }
