@@ -19,7 +19,6 @@ final class CarrierWatch {
 
     private static final int CARRIER_LIMIT = 4_096;
     private static final int TASK_LIMIT = 65_536;
-    private static final Runnable NOTHING = () -> {};
 
     private CarrierWatch() {}
 
@@ -38,7 +37,7 @@ final class CarrierWatch {
 
     /** Synchronized, because all listeners of a process share the scheduler. Needs no class from the class path. */
     static synchronized void check(final Duration interval) throws InterruptedException {
-        final Thread probe = Thread.startVirtualThread(NOTHING);
+        final Thread probe = Thread.startVirtualThread(() -> {});
         for (int i = 0; i < PATIENCE; i++) {
             if (probe.join(interval)) {
                 return;
@@ -64,7 +63,7 @@ final class CarrierWatch {
     private static void startCarrier(final VirtualThreadSchedulerMXBean scheduler, final Thread probe) {
         final int before = scheduler.getPoolSize();
         for (int i = 0; i < TASK_LIMIT && probe.isAlive() && scheduler.getPoolSize() <= before; i++) {
-            Thread.startVirtualThread(NOTHING);
+            Thread.startVirtualThread(() -> {});
         }
     }
 }

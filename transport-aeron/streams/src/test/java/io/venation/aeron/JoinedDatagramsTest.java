@@ -17,6 +17,7 @@ import io.venation.security.DatagramPeer;
 import io.venation.security.SharedSecret;
 import io.venation.transfer.Turns;
 import io.venation.tuning.Profile;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
@@ -75,7 +76,7 @@ final class JoinedDatagramsTest {
             for (int i = 0; i < POLLED_SOCKETS; i++) {
                 aeron.addSubscription("aeron:udp?endpoint=127.0.0.1:" + FreePort.find(), 1);
             }
-            sender.connect(new InetSocketAddress("127.0.0.1", port));
+            sender.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             RawSocketOption.set(sender, SOL_UDP, UDP_SEGMENT, ENCRYPTED_LENGTH);
             joined.put(setup(1));
             exchange(sender, subscription);

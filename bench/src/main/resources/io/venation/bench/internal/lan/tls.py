@@ -7,7 +7,7 @@ import sys
 BLOCK_LENGTH = 1 << 18
 
 
-def receive(address, certificate, key, path, length):
+def receive(address: "tuple[str, int]", certificate: str, key: str, path: str, length: int) -> None:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.minimum_version = ssl.TLSVersion.TLSv1_3
     context.load_cert_chain(certificate, key)
@@ -28,7 +28,7 @@ def receive(address, certificate, key, path, length):
             peer.sendall(b"k")
 
 
-def send(address, certificate, path):
+def send(address: "tuple[str, int]", certificate: str, path: str) -> None:
     context = ssl.create_default_context(cafile=certificate)
     with context.wrap_socket(socket.create_connection(address), server_hostname="b") as peer, open(path, "rb", 0) as file:
         while block := file.read(BLOCK_LENGTH):
@@ -37,7 +37,7 @@ def send(address, certificate, path):
             sys.exit("the receiver has closed the connection")
 
 
-def main(role, endpoint, certificate, key, path, length):
+def main(role: str, endpoint: str, certificate: str, key: str, path: str, length: str) -> None:
     host, port = endpoint.split(":")
     if role == "receive":
         receive((host, int(port)), certificate, key, path, int(length))
