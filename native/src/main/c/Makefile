@@ -33,20 +33,23 @@ KERNELS_aarch64 := keccak_neon_sha3
 KERNELS := $(foreach algorithm,blake3 keccak r96,$(ISAS:%=$(algorithm)_%)) $(KERNELS_$(ARCH)) identify receipts sealed_frames \
     zeroes_portable dispatch
 KERNEL_OBJECTS := $(KERNELS:%=$(OBJECTS)/%.o)
+SYSTEM_OBJECTS := $(OBJECTS)/message_runs.o $(OBJECTS)/futex.o
+JNI_OBJECTS := $(OBJECTS)/jni.o $(OBJECTS)/system_cipher.o $(OBJECTS)/system_calls.o
 LIBRARY := $(RESOURCES)/linux-$(ARCH)/libvenation.so
 
 isa_of = $(lastword $(subst _, ,$(1)))
 
 .PHONY: library check check_sanitized check_constant_time run_constant_time run_tests run_differential run_known_answers \
-    run_fuzz check_emulated run_baseline fuzz run_fuzzer speed
+    run_fuzz run_fuzz_system check_emulated run_baseline fuzz run_fuzzer fuzz_system run_system_fuzzer speed
 library: $(LIBRARY)
 
-$(LIBRARY): $(KERNEL_OBJECTS) $(OBJECTS)/jni.o $(OBJECTS)/system_cipher.o
+$(LIBRARY): $(KERNEL_OBJECTS) $(SYSTEM_OBJECTS) $(JNI_OBJECTS)
 	mkdir -p $(@D)
 	$(CC) -shared -Wl,-z,now -Wl,--no-undefined -o $@ $^
 
 $(OBJECTS)/fuzz: FLAGS_fuzz ?= -DREPLAY
-$(OBJECTS)/jni.o $(OBJECTS)/system_cipher.o: CFLAGS += -I$(JAVA_HOME)/include -I$(JAVA_HOME)/include/linux
+FLAGS_fuzz_system ?= -DREPLAY
+$(JNI_OBJECTS): CFLAGS += -I$(JAVA_HOME)/include -I$(JAVA_HOME)/include/linux
 
 $(OBJECTS)/%.o: %.c $(wildcard *.h) Makefile
 	mkdir -p $(@D)
@@ -54,6 +57,9 @@ $(OBJECTS)/%.o: %.c $(wildcard *.h) Makefile
 
 $(OBJECTS)/%: $(TESTS)/%.c $(wildcard $(TESTS)/*.h) $(KERNEL_OBJECTS)
 	$(CC) $(CFLAGS) $(SANITIZE) $(FLAGS_$*) $(LINK) -I. -o $@ $(filter %.c %.o,$^)
+
+$(OBJECTS)/fuzz_system: $(TESTS)/fuzz_system.c $(SYSTEM_OBJECTS)
+	$(CC) $(CFLAGS) $(SANITIZE) $(FLAGS_fuzz_system) $(LINK) -I. -o $@ $^
 
 # make check: runs the known answers, the differential test and the corpus of the fuzzer. Runs them again with
 # AddressSanitizer and UBSan. Then runs the constant-time test, which needs MemorySanitizer, so it needs clang. All parts
@@ -83,8 +89,8 @@ check_constant_time:
 run_constant_time: $(OBJECTS)/constant_time
 	$<
 
-run_tests: run_differential run_known_answers run_fuzz
-run_differential run_known_answers: run_%: $(OBJECTS)/%
+run_tests: run_differential run_known_answers run_fuzz run_fuzz_system
+run_differential run_known_answers run_fuzz_system: run_%: $(OBJECTS)/%
 	$(EMULATOR) $<
 run_fuzz: $(OBJECTS)/fuzz
 	$(EMULATOR) $< $(CORPUS)/*
@@ -99,14 +105,21 @@ run_baseline: $(OBJECTS)/known_answers
 # make fuzz: runs libFuzzer for FUZZ_SECONDS, starting with the corpus. New inputs are written below OUT. Not part of the
 # build
 FUZZ_SECONDS ?= 600
+FUZZER := CC=clang VARIANT=fuzz 'SANITIZE=-O2 -g -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all'
 fuzz:
-	$(MAKE) run_fuzzer CC=clang VARIANT=fuzz 'SANITIZE=-O2 -g -fsanitize=fuzzer-no-link,address,undefined \
-	    -fno-sanitize-recover=all' FLAGS_fuzz=-fsanitize=fuzzer
+	$(MAKE) run_fuzzer $(FUZZER) FLAGS_fuzz=-fsanitize=fuzzer
 
 run_fuzzer: $(OBJECTS)/fuzz
 	mkdir -p $(OBJECTS)/found
 	$(OBJECTS)/fuzz -max_total_time=$(FUZZ_SECONDS) -max_len=128 -len_control=0 -print_final_stats=1 \
 	    -artifact_prefix=$(OBJECTS)/ $(OBJECTS)/found $(CORPUS)
+
+# make fuzz_system: does the same for the runs of messages and the futexes
+fuzz_system:
+	$(MAKE) run_system_fuzzer $(FUZZER) FLAGS_fuzz_system=-fsanitize=fuzzer
+
+run_system_fuzzer: $(OBJECTS)/fuzz_system
+	$< -max_total_time=$(FUZZ_SECONDS) -max_len=24 -len_control=0 -print_final_stats=1 -artifact_prefix=$(OBJECTS)/
 
 # make speed: measures each kernel with each instruction set. Not part of the build
 speed: $(OBJECTS)/speed

@@ -4,15 +4,15 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include <string.h>
+
+#include "message_runs.h"
 
 #define ENTRY(name) Java_io_venation_nativehash_SystemCipher_##name
 #define UNUSED (void)environment, (void)type
 #define POINTER(address) ((void *)(uintptr_t)(address))
 #define BIND(name) (name = (__typeof__(name))(uintptr_t)*next++)
 
-enum { KEY_LENGTH = 32, NONCE_LENGTH = 12, TAG_LENGTH = 16 };
-enum { DECRYPT = 0, ENCRYPT = 1 };
+enum { KEY_LENGTH = 32 };
 
 /* OpenSSL. The functions and constants are the same in the versions 1.1.1 and 3. */
 
@@ -136,7 +136,7 @@ static const struct {
     bool (*bind)(const jlong *addresses);
     void *(*new_key)(const uint8_t *key);
     void (*free_key)(void *context);
-    bool (*apply)(void *context, const uint8_t *nonce, uint8_t *tag, const uint8_t *in, uint8_t *out, int length, int direction);
+    cipher_function *apply;
 } LIBRARIES[] = {
     {openssl_bind, openssl_new_key, openssl_free_key, openssl_apply},
     {gcrypt_bind, gcrypt_new_key, gcrypt_free_key, gcrypt_apply},
@@ -160,22 +160,11 @@ JNIEXPORT void JNICALL ENTRY(freeContext)(JNIEnv *environment, jclass type, jint
     LIBRARIES[library].free_key(POINTER(context));
 }
 
-/* Encrypts the contents into the message, or decrypts the message into the contents. */
-JNIEXPORT jboolean JNICALL ENTRY(apply)(JNIEnv *environment, jclass type, jint library, jlong context, jlong message, jlong contents,
-                                        jint length, jboolean encrypts)
+/* Encrypts the contents into the messages, or decrypts the messages into the contents. */
+JNIEXPORT jint JNICALL ENTRY(apply)(JNIEnv *environment, jclass type, jint library, jlong context, jlong messages, jlong contents,
+                                    jint length, jint count, jboolean encrypts)
 {
     UNUSED;
-    if (length < 0) {
-        return JNI_FALSE;
-    }
-    uint8_t *nonce = POINTER(message);
-    uint8_t *encrypted = nonce + NONCE_LENGTH;
-    uint8_t *plain = POINTER(contents);
-    uint8_t *in = encrypts ? plain : encrypted;
-    uint8_t *out = encrypts ? encrypted : plain;
-    if (LIBRARIES[library].apply(POINTER(context), nonce, encrypted + length, in, out, length, encrypts ? ENCRYPT : DECRYPT)) {
-        return JNI_TRUE;
-    }
-    memset(out, 0, (size_t)length); /* both libraries write the contents before they check the tag */
-    return JNI_FALSE;
+    const struct message_run run = {POINTER(messages), POINTER(contents), length, count};
+    return apply_to_run(LIBRARIES[library].apply, POINTER(context), &run, encrypts ? ENCRYPT : DECRYPT);
 }

@@ -53,10 +53,10 @@ public enum SystemCipher {
 
     private static final int KNOWN_LENGTH = 16;
 
-    /** Length of the timed message, between the MTU of a line and that of loopback. */
-    private static final int TIMED_LENGTH = 8_192;
+    /** Length of the timed message, that of a datagram on Ethernet. The libraries differ most in their cost for each message. */
+    private static final int TIMED_LENGTH = 1_440;
 
-    private static final int TIMED_COUNT = 32;
+    private static final int TIMED_COUNT = 128;
 
     private final List<String> files;
 
@@ -193,7 +193,22 @@ public enum SystemCipher {
      * @return false if the library has failed. The message must then not be sent.
      */
     public boolean encrypt(final long key, final long contents, final int length, final long message) {
-        return apply(ordinal(), key, message, contents, length, true);
+        return encryptRun(key, contents, length, 1, message) == 1;
+    }
+
+    /**
+     * Encrypts adjacent contents into adjacent messages. Each further nonce is the one before, with its last 8 bytes increased by one as a
+     * little-endian number.
+     *
+     * @param key      from {@link #newKey}.
+     * @param contents address of the first plain contents.
+     * @param length   of the contents of each message, ≥ 0.
+     * @param count    of the messages.
+     * @param messages address of the first nonce, which the caller has written.
+     * @return the number of complete messages, which is below {@code count} if the library has failed.
+     */
+    public int encryptRun(final long key, final long contents, final int length, final int count, final long messages) {
+        return apply(ordinal(), key, messages, contents, length, count, true);
     }
 
     /**
@@ -206,7 +221,22 @@ public enum SystemCipher {
      * @return false if the tag does not match. The plain contents are zeros then.
      */
     public boolean decrypt(final long key, final long message, final int length, final long contents) {
-        return apply(ordinal(), key, message, contents, length, false);
+        return decryptRun(key, message, length, 1, contents) == 1;
+    }
+
+    /**
+     * Decrypts adjacent messages into adjacent contents. It ends at a message whose tag does not match, or whose nonce is not the one that
+     * {@link #encryptRun} would write.
+     *
+     * @param key      from {@link #newKey}.
+     * @param messages address of the first nonce.
+     * @param length   of the contents of each message, ≥ 0.
+     * @param count    of the messages.
+     * @param contents address that receives the plain contents. It receives no bytes of a refused message.
+     * @return the number of decrypted messages.
+     */
+    public int decryptRun(final long key, final long messages, final int length, final int count, final long contents) {
+        return apply(ordinal(), key, messages, contents, length, count, false);
     }
 
     private static native boolean bind(int library, long addresses);
@@ -215,6 +245,6 @@ public enum SystemCipher {
 
     private static native void freeContext(int library, long context);
 
-    private static native boolean apply(
-            int library, long context, long message, long contents, int length, boolean encrypts);
+    private static native int apply(
+            int library, long context, long messages, long contents, int length, int count, boolean encrypts);
 }

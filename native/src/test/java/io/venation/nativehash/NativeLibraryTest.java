@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.venation.nativehash.internal.Futex;
+import io.venation.nativehash.internal.Sockets;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
@@ -201,7 +203,13 @@ final class NativeLibraryTest {
             }
         }
         declaring.sort(null);
-        assertEquals(List.of(NativeHash.class.getName(), SystemCipher.class.getName()), declaring);
+        assertEquals(
+                List.of(
+                        NativeHash.class.getName(),
+                        SystemCipher.class.getName(),
+                        Futex.class.getName(),
+                        Sockets.class.getName()),
+                declaring);
     }
 
     /** Runs {@link LoadProbe} in a new JVM and returns the line that it prints. */

@@ -1,0 +1,35 @@
+/* The JNI functions of the package internal. The kernel checks all addresses that they receive, except that of the futex words. */
+#define _GNU_SOURCE
+#include <jni.h>
+#include <sys/socket.h>
+
+#include "futex.h"
+
+#define ENTRY(name) Java_io_venation_nativehash_internal_##name
+#define UNUSED (void)environment, (void)type
+
+JNIEXPORT jboolean JNICALL ENTRY(Futex_awaitWords)(JNIEnv *environment, jclass type, jlong words, jint count, jlong timeout_ns)
+{
+    UNUSED;
+    return futex_await((struct futex_word *)(uintptr_t)words, count, timeout_ns);
+}
+
+JNIEXPORT jboolean JNICALL ENTRY(Futex_awaitWord)(JNIEnv *environment, jclass type, jlong address, jint expected, jlong timeout_ns)
+{
+    UNUSED;
+    return futex_await(&(struct futex_word){.expected = (uint32_t)expected, .address = (uint64_t)address}, 1, timeout_ns);
+}
+
+JNIEXPORT void JNICALL ENTRY(Futex_wakeWord)(JNIEnv *environment, jclass type, jlong address)
+{
+    UNUSED;
+    futex_wake((uint64_t)address);
+}
+
+_Static_assert(sizeof(struct mmsghdr) == 64 && sizeof(struct cmsghdr) == 16, "the layouts that the callers of Sockets write");
+
+JNIEXPORT jint JNICALL ENTRY(Sockets_receive)(JNIEnv *environment, jclass type, jint descriptor, jlong headers, jint count)
+{
+    UNUSED;
+    return recvmmsg(descriptor, (struct mmsghdr *)(uintptr_t)headers, (unsigned)count, MSG_DONTWAIT, NULL);
+}
