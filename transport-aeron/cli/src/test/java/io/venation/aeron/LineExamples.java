@@ -37,11 +37,11 @@ public final class LineExamples {
     }
 
     /** Returns the parity of that datagram and the next one, as it crosses a line. */
-    public static byte[] parity() {
+    public static byte[] parity(final boolean isShort) {
         final ParityEncoder encoder = new ParityEncoder(2);
-        encoder.add(datagram(0, "hello"), DATAGRAM_LENGTH, DATAGRAM_LENGTH);
-        encoder.add(datagram(DATAGRAM_LENGTH, "world"), DATAGRAM_LENGTH, DATAGRAM_LENGTH);
-        final ByteBuffer parity = encoder.finish();
+        encoder.add(datagram(0, "hello"), 0, DATAGRAM_LENGTH, DATAGRAM_LENGTH);
+        encoder.add(datagram(DATAGRAM_LENGTH, "world"), 0, DATAGRAM_LENGTH, DATAGRAM_LENGTH);
+        final ByteBuffer parity = encoder.finish(isShort);
         final byte[] bytes = new byte[parity.remaining()];
         parity.get(bytes);
         return trim(new UnsafeBuffer(bytes));

@@ -342,7 +342,8 @@ final class FormatExamples {
         add("key-numbers", Arrays.copyOf(buffer.byteArray(), greeting.limit()));
         add("report", LineExamples.report());
         add("omitted-zeros", LineExamples.trimmed());
-        add("parity", LineExamples.parity());
+        add("parity", LineExamples.parity(false));
+        add("short-parity", LineExamples.parity(true));
     }
 
     private void addJoin(final NodeDirectory directory) throws IOException {

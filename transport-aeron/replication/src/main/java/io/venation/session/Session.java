@@ -197,6 +197,7 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     }
 
     private int work() throws Exception {
+        final long writtenBytes = out().byteCount();
         int work = reader.poll(POLL_LIMIT);
         if (state == State.OPEN) {
             work += handler.onTurn();
@@ -207,7 +208,8 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
             }
             throw gone();
         }
-        return work;
+        // After work, the idle strategy wakes the driver, which sends the message.
+        return work == 0 && out().byteCount() != writtenBytes ? 1 : work;
     }
 
     private boolean isPeerGone() {

@@ -1,15 +1,17 @@
 package io.venation.aeron;
 
+import io.venation.security.DatagramLayout;
 import java.io.IOException;
 import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
 import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends several datagrams with one system call. Linux divides a buffer into datagrams of equal length, of which the last can be
+ * Sends several datagrams with one system call. The caller writes them into its buffer. Linux divides a buffer into datagrams of equal length, of which the last can be
  * shorter ({@code UDP_SEGMENT} in udp(7)). The datagrams of a sealed frame have this form. If the system or the network
  * interface refuses such a buffer, each datagram takes a call of its own.
  *
@@ -30,7 +32,8 @@ final class DatagramBatch {
 
     private final DatagramChannel channel;
     private final ToIntFunction<ByteBuffer> singleSender;
-    private final ByteBuffer bytes = ByteBuffer.allocateDirect(LENGTH_LIMIT);
+    private final ByteBuffer bytes =
+            ByteBuffer.allocateDirect(DatagramLayout.DATAGRAM_LIMIT).order(ByteOrder.LITTLE_ENDIAN);
 
     /** The waiting datagrams are between these offsets. */
     private int beginOffset;
@@ -55,21 +58,33 @@ final class DatagramBatch {
         this.singleSender = singleSender;
     }
 
-    /** Adds a datagram, which can wait until {@link #flush()}. Returns its length, or 0 if the socket is full. */
-    int add(final ByteBuffer datagram) {
-        if (!canDivide) {
-            return send(datagram);
-        }
-        final int length = datagram.remaining();
+    /**
+     * Makes room for datagrams of one length. The caller writes them to {@link #bytes()} at {@link #endOffset()}, and calls {@link #added}.
+     *
+     * @return how many fit; 0 if the socket is full.
+     */
+    int room(final int length) {
         if (endOffset > 0 && !canAppend(length) && !flush()) {
             return 0;
         }
         if (endOffset == 0) {
             segmentLength = length;
         }
-        bytes.clear().put(endOffset, datagram, datagram.position(), length);
+        return length < segmentLength ? 1 : Math.clamp(LENGTH_LIMIT / length, 1, COUNT_LIMIT) - endOffset / length;
+    }
+
+    /** Returns the buffer, which is little-endian. */
+    ByteBuffer bytes() {
+        return bytes.clear();
+    }
+
+    int endOffset() {
+        return endOffset;
+    }
+
+    /** Takes the bytes of whole datagrams, which can wait until {@link #flush()}. */
+    void added(final int length) {
         endOffset += length;
-        return length;
     }
 
     private boolean canAppend(final int length) {

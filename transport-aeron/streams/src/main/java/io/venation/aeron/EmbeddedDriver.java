@@ -71,6 +71,7 @@ public final class EmbeddedDriver implements AutoCloseable {
     private final ProcessClock clock;
     private final WorkSignal signal;
     private final LineLoad load;
+    private final SocketWait wait;
 
     private EmbeddedDriver(
             final ProcessDirectory directory,
@@ -81,7 +82,8 @@ public final class EmbeddedDriver implements AutoCloseable {
             final DatagramKeys keys,
             final ProcessClock clock,
             final WorkSignal signal,
-            final LineLoad load) {
+            final LineLoad load,
+            final SocketWait wait) {
         this.directory = directory;
         this.driver = driver;
         this.aeron = aeron;
@@ -91,6 +93,7 @@ public final class EmbeddedDriver implements AutoCloseable {
         this.clock = clock;
         this.signal = signal;
         this.load = load;
+        this.wait = wait;
     }
 
     /**
@@ -196,6 +199,7 @@ public final class EmbeddedDriver implements AutoCloseable {
         JvmFlags.require();
         final ProcessDirectory directory = directory();
         final WorkSignal signal = new WorkSignal(WorkSignal.LONGEST_SLEEP_MS);
+        SocketWait wait = null;
         MediaDriver driver = null;
         Aeron aeron = null;
         try {
@@ -206,11 +210,12 @@ public final class EmbeddedDriver implements AutoCloseable {
             final ReceiveGuard guard =
                     new ReceiveGuard(new ReceiveMemory(limits.within(freeBytes), LINGER_NS, clock), keys, nodes, clock);
             final MediaDriver.Context context = driverContext(threadingMode, errorHandler);
-            final LineLoad load = new LineLoad();
-            final IdleStrategy sleep = load.newIdleStrategy(
+            wait = new SocketWait();
+            final LineLoad load = new LineLoad(wait::wake, System::nanoTime);
+            final IdleStrategy sleep = load.newServiceStrategy(
                     TimeUnit.MILLISECONDS.toNanos(nodes == null ? CLIENT_SLEEP_MS : NODE_SLEEP_MS));
             if (nodes == null && threadingMode == ThreadingMode.SHARED) {
-                context.sharedIdleStrategy(new DriverIdleStrategy(guard, load, context, idle));
+                context.sharedIdleStrategy(new DriverIdleStrategy(guard, load, wait, context, idle));
             } else if (nodes == null) {
                 context.sharedNetworkIdleStrategy(DriverIdleStrategy.of(idle))
                         .senderIdleStrategy(DriverIdleStrategy.of(idle))
@@ -238,7 +243,7 @@ public final class EmbeddedDriver implements AutoCloseable {
                     .aeronDirectoryName(aeronDirectory)
                     .nanoClock(clock)
                     .epochClock(clock));
-            return new EmbeddedDriver(directory, driver, aeron, pacing, guard, keys, clock, signal, load);
+            return new EmbeddedDriver(directory, driver, aeron, pacing, guard, keys, clock, signal, load, wait);
         } catch (final InternalError e) { // SIGBUS: the file system is full
             throw new IOException(
                     "no room for the media driver in " + directory.path().getParent() + ": free "
@@ -246,7 +251,7 @@ public final class EmbeddedDriver implements AutoCloseable {
                     e);
         } finally {
             if (aeron == null) {
-                CloseHelper.quietCloseAll(driver, signal, directory);
+                CloseHelper.quietCloseAll(driver, signal, wait, directory);
             }
         }
     }
@@ -340,7 +345,7 @@ public final class EmbeddedDriver implements AutoCloseable {
 
     /**
      * Creates an idle strategy for the agents of sessions. It never spins, because the driver and other agents need the processor
-     * time. It sleeps for 200 µs, or for a millisecond while the process is quiet or moves much data over long lines.
+     * time. It sleeps for 0.2 to 8 ms. Under a light load, it wakes the driver after work, and the driver wakes it.
      *
      * @return a strategy for any number of threads.
      */
@@ -397,6 +402,6 @@ public final class EmbeddedDriver implements AutoCloseable {
     @Override
     public void close() {
         closeClient(aeron);
-        withoutInterrupt(() -> CloseHelper.quietCloseAll(driver, signal, directory));
+        withoutInterrupt(() -> CloseHelper.quietCloseAll(driver, signal, wait, directory));
     }
 }

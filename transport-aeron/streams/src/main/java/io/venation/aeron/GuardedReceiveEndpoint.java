@@ -54,15 +54,11 @@ import org.agrona.concurrent.status.AtomicCounter;
 final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     private static final int ASK_LIMIT = 64;
     private static final int ASK_GROUPS = 64;
-    /** Datagrams of lines in one turn of the driver. */
-    private static final int TURN_LIMIT = 128;
-    /** After so many datagrams of lines, the socket receives batches. A short transfer would not repay linking {@link ReceiveCall}. */
-    private static final int BATCH_THRESHOLD = 16_384;
 
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ReceiveGuard guard;
-    private final SocketPoll socket;
+    private final DatagramInput input;
     private final RetiredStreams retired = new RetiredStreams();
     private final DatagramCipher cipher;
     private final boolean isBetweenNodes;
@@ -81,19 +77,14 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     private final StatusMessageFlyweight answer = new StatusMessageFlyweight();
     private final NakFlyweight missing = new NakFlyweight(ByteBuffer.allocate(NakFlyweight.HEADER_LENGTH));
     private final DataHeaderFlyweight arrived = new DataHeaderFlyweight();
-    private final UnsafeBuffer rebuilt = new UnsafeBuffer(0, 0);
     private final DataHeaderFlyweight header = new DataHeaderFlyweight();
     private final SetupFlyweight setup = new SetupFlyweight();
     private final RttMeasurementFlyweight measurement = new RttMeasurementFlyweight();
 
-    /** Null while each datagram takes a system call. */
-    private volatile ReceiveBatch batch;
     /** False after the one attempt, and in the driver of a node. */
     private boolean mayOpenBatch;
 
-    private long lineDatagramCount;
-    /** Datagrams in this turn of the driver, forged ones too. */
-    private int turnCount;
+    private boolean hasLineData;
 
     private final int[] askCounts = new int[ASK_GROUPS];
     private long askResetNs;
@@ -108,15 +99,8 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         super(channel, dispatcher, status, context);
         this.guard = guard;
         clock = context.receiverCachedNanoClock();
-        socket = new SocketPoll(this::readSocket, clock, context.sharedIdleStrategy());
-        cipher = keys == null
-                ? null
-                : new DatagramCipher(
-                        keys,
-                        false,
-                        this::receiveRaw,
-                        clock,
-                        context.systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS));
+        input = new DatagramInput(super::receive, keys, context, this::reportRetired);
+        cipher = input.cipher();
         mayOpenBatch = guard.nodes() == null;
         isBetweenNodes = guard.nodes() != null && keys == guard.nodes().keys();
         if (cipher != null) {
@@ -131,12 +115,12 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     @Override
     public void openDatagramChannel(final AtomicCounter indicator) {
         super.openDatagramChannel(indicator);
-        WorkSignal.watch(receiveDatagramChannel, context);
+        SocketWait.watch(receiveDatagramChannel, context);
     }
 
     @Override
     public int addDestination(final ReceiveDestinationTransport transport) {
-        WorkSignal.watch(transport.receiveDatagramChannel(), context);
+        SocketWait.watch(transport.receiveDatagramChannel(), context);
         return super.addDestination(transport);
     }
 
@@ -180,35 +164,40 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
      */
     @Override
     public InetSocketAddress receive(final ByteBuffer buffer) {
-        if (mayOpenBatch && lineDatagramCount >= BATCH_THRESHOLD && ReceiveCall.isLinked()) {
+        if (mayOpenBatch && hasLineData) {
             mayOpenBatch = false;
-            batch = ReceiveBatch.open(receiveDatagramChannel);
+            input.openBatch(receiveDatagramChannel, this::isAhead);
         }
-        turnCount = 0;
+        input.beginTurn();
         while (true) {
-            final InetSocketAddress source = read(buffer);
-            if (!hasWaiting() && (source == null || turnCount >= TURN_LIMIT || !socket.driverSleeps())) {
+            final InetSocketAddress source = input.read(buffer);
+            if (source == null || !(input.hasWaiting() || input.mayContinue())) {
                 return source;
             }
-            if (source != null) {
-                if (arrived.byteBuffer() != buffer) {
-                    arrived.wrap(buffer);
-                }
-                if (!hasWaiting() && !hasData(buffer.position())) {
-                    return source;
-                }
-                dispatch(buffer.position(), source);
+            if (arrived.byteBuffer() != buffer) {
+                arrived.wrap(buffer);
             }
+            if (!input.hasWaiting() && !hasData(buffer.position())) {
+                return source;
+            }
+            dispatch(buffer.position(), source);
         }
     }
 
     /** Returns whether the socket receives several datagrams with one system call. Any thread. */
     boolean receivesBatches() {
-        return batch != null;
+        return input.receivesBatches();
     }
 
-    private boolean hasWaiting() {
-        return receivesBatches() && batch.hasWaiting();
+    /** Aeron writes a timestamp only into the first frame of a datagram, so a channel with timestamps merges none. */
+    private boolean isAhead(final UnsafeBuffer buffer, final int offset) {
+        final ImageGuard image = images.get(Hashing.compoundKey(
+                DataHeaderFlyweight.streamId(buffer, offset), DataHeaderFlyweight.sessionId(buffer, offset)));
+        return image != null
+                && image.line() != null
+                && !udpChannel().isChannelReceiveTimestampEnabled()
+                && image.isAhead(
+                        DataHeaderFlyweight.termId(buffer, offset), DataHeaderFlyweight.termOffset(buffer, offset));
     }
 
     /** Processes {@link #arrived} as Aeron's {@code DataTransportPoller} does. */
@@ -233,28 +222,15 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     private boolean hasData(final int length) {
         return length >= DataHeaderFlyweight.HEADER_LENGTH
                 && arrived.version() == HeaderFlyweight.CURRENT_VERSION
-                && (arrived.headerType() == HeaderFlyweight.HDR_TYPE_DATA || arrived.headerType() == ParityLayout.TYPE);
+                && (arrived.headerType() == HeaderFlyweight.HDR_TYPE_DATA
+                        || ParityLayout.isParity(arrived.headerType()));
     }
 
-    /** Receives a datagram as it is. Reports one of a retired protocol, because the cipher or Aeron drops it without a message. */
-    private InetSocketAddress receiveRaw(final ByteBuffer buffer) {
-        if (turnCount++ >= TURN_LIMIT && !hasWaiting()) {
-            return null; // batches that end with forged datagrams must not prolong the turn
-        }
-        final InetSocketAddress source = hasWaiting() ? batch.receive(buffer) : socket.apply(buffer);
-        if (source != null && retired.isAnnouncedBy(buffer)) {
+    /** Reports a datagram of a retired protocol, because the cipher or Aeron drops it without a message. */
+    private void reportRetired(final ByteBuffer datagram, final InetSocketAddress source) {
+        if (retired.isAnnouncedBy(datagram)) {
             guard.refused(source, RetiredStreams.REASON);
         }
-        return source;
-    }
-
-    private InetSocketAddress readSocket(final ByteBuffer buffer) {
-        return receivesBatches() ? batch.receive(buffer) : super.receive(buffer);
-    }
-
-    /** Receives a datagram, decrypted if the socket requires keys. */
-    private InetSocketAddress read(final ByteBuffer buffer) {
-        return cipher == null ? receiveRaw(buffer) : cipher.receive(buffer);
     }
 
     /** Returns whether this endpoint decrypts datagrams that Aeron receives at one of several addresses. */
@@ -339,7 +315,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     /** Aeron calls this for each datagram before it processes it. It ignores those of parity. */
     @Override
     public void receiveHook(final UnsafeBuffer datagram, final int length, final InetSocketAddress source) {
-        if (FrameDescriptor.frameType(datagram, 0) == ParityLayout.TYPE
+        if (ParityLayout.isParity(FrameDescriptor.frameType(datagram, 0))
                 && length >= DataHeaderFlyweight.HEADER_LENGTH) {
             onParity(datagram, length, source);
         }
@@ -351,13 +327,11 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         final ImageGuard image = images.get(Hashing.compoundKey(header.streamId(), header.sessionId()));
         if (image != null && image.line() != null && isFrom(image, source)) {
             final ImageLine line = image.line();
-            line.onArrival(length, clock.nanoTime());
+            line.onArrival(length, 1, clock.nanoTime());
             final int rebuiltLength =
                     line.rebuild(header.termId(), header.termOffset(), datagram, ZeroTail.restore(datagram, length));
-            if (rebuiltLength >= DataHeaderFlyweight.HEADER_LENGTH) {
-                rebuilt.wrap(datagram, ParityLayout.DATA_OFFSET, rebuiltLength);
-                header.wrap(rebuilt);
-                process(header, rebuilt, rebuiltLength, source, 0, true);
+            if (rebuiltLength > 0) {
+                process(line.rebuilt(), line.rebuilt(), rebuiltLength, source, 0, true);
             }
         }
     }
@@ -403,7 +377,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         final ImageLine line = image.line();
         int length = arrivedLength;
         if (line != null && !isRebuilt) {
-            line.onArrival(arrivedLength, clock.nanoTime());
+            line.onArrival(arrivedLength, input.mergedCount(), clock.nanoTime());
             length = ZeroTail.restore(buffer, arrivedLength);
         }
         final int termId = header.termId();
@@ -442,9 +416,11 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         if (result > 0 && overRuns.get() + underRuns.get() == outsideCount) {
             image.received(); // the datagram was in the window, so Aeron has written it
             if (line != null) {
+                if (!isRebuilt) {
+                    line.keep(termId, termOffset, buffer, newLength, image.spanLength(), input.mergedCount());
+                }
                 line.onData(termId, termOffset, image.spanLength(), clock.nanoTime());
-                lineDatagramCount++;
-                line.keep(termId, termOffset, buffer, newLength, image.spanLength());
+                hasLineData = true;
             }
         }
         return result;
@@ -475,6 +451,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             refuse(source, "the announcement of a stream is malformed");
             return;
         }
+        guard.onSetup();
         final ImageGuard image = images.get(Hashing.compoundKey(header.streamId(), header.sessionId()));
         if (image != null && !isFrom(image, source)) {
             refuse(source, "the stream belongs to another address");
@@ -582,6 +559,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     @Override
     public void close() {
         super.close();
+        SocketWait.release(context);
         guard.remove(this);
     }
 

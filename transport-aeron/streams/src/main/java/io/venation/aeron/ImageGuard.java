@@ -179,6 +179,11 @@ final class ImageGuard {
         return isStarted && position(heartbeat.termId(), heartbeat.termOffset()) == highestPosition;
     }
 
+    /** Returns whether a position follows all received data. */
+    boolean isAhead(final int termId, final int termOffset) {
+        return isStarted && position(termId, termOffset) >= highestPosition;
+    }
+
     /** Records a heartbeat that is beyond both the window and the received data. */
     void onSenderAhead() {
         isSenderAhead = true;

@@ -1,6 +1,8 @@
 package io.venation.aeron;
 
+import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.LogBufferDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
@@ -8,7 +10,7 @@ import io.venation.aeron.ImageGaps.Requester;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
-import org.agrona.DirectBuffer;
+import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -68,9 +70,9 @@ final class ImageLine {
         nak.sessionId(sessionId).streamId(streamId);
     }
 
-    /** Counts a datagram with the length that it had on the line. */
-    void onArrival(final int length, final long nowNs) {
-        arrivedBytes += length + LineReport.PACKET_OVERHEAD;
+    /** Counts datagrams with the total length that they had on the line. */
+    void onArrival(final int length, final int count, final long nowNs) {
+        arrivedBytes += length + (long) count * LineReport.PACKET_OVERHEAD;
         arrivedNs = nowNs;
     }
 
@@ -91,29 +93,58 @@ final class ImageLine {
         }
     }
 
-    /** Keeps a new datagram, if the sender sends parity. */
+    /**
+     * Keeps new datagrams, if the sender sends parity. Call this before {@link #onData}.
+     *
+     * @param count of the datagrams. If there are several, each is one frame.
+     */
     void keep(
             final int termId,
             final int termOffset,
-            final DirectBuffer datagram,
+            final UnsafeBuffer datagrams,
             final int length,
-            final int spanLength) {
-        if (parity != null) {
-            parity.add(position(termId, termOffset), datagram, length, spanLength);
+            final int spanLength,
+            final int count) {
+        final long position = position(termId, termOffset);
+        if (parity == null || gaps == null || position < gaps.highestPosition()) {
+            return;
+        }
+        if (count == 1) {
+            parity.add(position, datagrams, 0, length, spanLength);
+            return;
+        }
+        for (int offset = 0; offset < length; ) {
+            final int frameLength = BitUtil.align(
+                    DataHeaderFlyweight.fragmentLength(datagrams, offset), FrameDescriptor.FRAME_ALIGNMENT);
+            parity.add(position + offset, datagrams, offset, frameLength, frameLength);
+            offset += frameLength;
         }
     }
 
     /**
-     * Rebuilds a lost datagram.
+     * Rebuilds a lost datagram from a parity datagram.
      *
-     * @return its length, see {@link ParityDecoder#rebuild}.
+     * @return the length of the {@link #rebuilt} datagram, see {@link ParityDecoder#rebuild}.
      */
     int rebuild(final int termId, final int termOffset, final UnsafeBuffer datagram, final int length) {
         if (parity == null) { // from now on, keep the datagrams
             parity = new ParityDecoder();
             return 0;
         }
-        return parity.rebuild(position(termId, termOffset), datagram, length);
+        final int rebuiltLength = parity.rebuild(position(termId, termOffset), datagram, length);
+        if (rebuiltLength > 0 && FrameDescriptor.frameType(datagram, 0) == ParityLayout.SHORT_TYPE) {
+            final long position = parity.rebuiltPosition();
+            rebuilt()
+                    .sessionId(sessionId)
+                    .streamId(streamId)
+                    .termId(firstTermId + (int) (position >> termBits))
+                    .termOffset((int) position & (1 << termBits) - 1);
+        }
+        return rebuiltLength;
+    }
+
+    DataHeaderFlyweight rebuilt() {
+        return parity.rebuilt();
     }
 
     /** Requests gaps that are due. Returns whether the round trip should be measured. */

@@ -1,55 +1,74 @@
 package io.venation.aeron;
 
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
 
 /**
- * Lets the threads of a process sleep five times longer while it moves much data over long lines. Each wake-up then finds more work, and a
- * millisecond hardly changes the delay of such a line. In a virtual machine, a thread that wakes every 200 µs can take a tenth
- * of a core.
+ * Decides how the threads of a process wait. In a virtual machine, a thread that wakes every 200 µs can take a tenth of a core.
  *
- * <p>The threads also sleep longer while the process is quiet: no frames pass its sockets, and no thread has found work for 5 ms.
+ * <ul>
+ *   <li>Under a <b>light</b> load, the driver and the agents of sessions wake each other, so a message waits for no timer. Their timers only
+ *       serve events without a signal, and double while there is no work.
+ *   <li>Under a <b>heavy</b> load, they sleep for a fixed time, so that each turn finds a batch. That time is five times as long for
+ *       <b>bulk</b> data on long lines, whose delay it hardly changes.
+ *   <li>Aeron's client and executor only open and close streams. They sleep long, except after a command or a new stream.
+ * </ul>
  *
- * <p>While the process is quiet or a line carries little data, the driver and the last sleeping agent wake each other. A frame then
- * rarely waits for the sleep of both.
- *
- * <p>The driver's thread updates the load. Any thread can sleep.
+ * <p>The driver's thread updates the load. Without that, all threads sleep for their usual time. Any thread can sleep.
  */
 final class LineLoad {
-    private static final int LONG_SLEEP_FACTOR = 5;
+    static final long LONGEST_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(8);
+
+    private static final int BULK_SLEEP_FACTOR = 5;
+
     private static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long LONG_ROUND_TRIP_NS = TimeUnit.MILLISECONDS.toNanos(20);
     /** 20 Mbit/s, in bytes per nanosecond. */
-    private static final double LOWEST_RATE = 0.0025;
+    private static final double HEAVY_RATE = 0.0025;
+    /** 20,000 frames or messages in a second. Streams in shared memory pass no socket. */
+    private static final double HEAVY_WORK_RATE = 0.000_02;
     /** 1 Gbit/s fills half of a socket buffer of the default size in a millisecond. */
-    private static final double HIGHEST_RATE = 0.125;
+    private static final double HIGHEST_BULK_RATE = 0.125;
 
-    /** 160 kbit/s, in bytes per nanosecond. The heartbeats of a few streams stay below it. One full frame in a period is above it. */
-    private static final double SILENT_RATE = 0.000_02;
+    /** Further threads of a kind wake only by their timers. */
+    private static final int THREAD_LIMIT = 8;
 
-    /** The answer to a message, or the end of an fsync, often comes within this time. */
-    private static final long QUIET_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private final Runnable wakeDriver;
+    private final NanoClock clock;
+    private final Sleepers agents = new Sleepers();
+    private final Sleepers services = new Sleepers();
+    /** Of all agents in this period. */
+    private final AtomicInteger workCount = new AtomicInteger();
 
-    private volatile boolean isQuiet;
-
-    /** Whether {@link #newAgentStrategy} was called. Only its agents wake the driver, so without them the process is never quiet. */
+    /** Whether {@link #newAgentStrategy} was called. Only its agents wake the driver. */
     private volatile boolean hasAgents;
 
-    /** Whether a thread has found work since the driver's last call of {@link #updateQuiet}. */
-    private volatile boolean hasWorked;
-
-    private volatile boolean isBulk;
     private volatile boolean isLight;
-    /** The thread of the driver, and that of the last agent that has slept. Null while they run. */
-    private final AtomicReference<Thread> sleepingDriver = new AtomicReference<>();
+    private volatile boolean isBulk;
+    private volatile boolean mayRest;
+    /** Whether streams have been opened or closed in this period or the last one. */
+    private volatile boolean isChanging = true;
 
-    private final AtomicReference<Thread> sleepingAgent = new AtomicReference<>();
+    private volatile long workNs;
+
+    private long changeNs;
     private long periodStartNs;
     private long periodStartBytes;
-    private boolean isSilent;
-    private long workNs;
+
+    LineLoad(final Runnable wakeDriver, final NanoClock clock) {
+        this.wakeDriver = wakeDriver;
+        this.clock = clock;
+        workNs = clock.nanoTime();
+    }
+
+    /** Lets timers grow beyond the usual time. */
+    void allowRest() {
+        mayRest = true;
+    }
 
     /** Returns whether {@link #update} should be called. */
     boolean isDue(final long nowNs) {
@@ -63,81 +82,130 @@ final class LineLoad {
      * @param roundTripNs of its shortest line; 0 if it has no line, or one that is not measured yet.
      */
     void update(final long totalBytes, final long roundTripNs, final long nowNs) {
-        final double rate = (double) (totalBytes - periodStartBytes) / (nowNs - periodStartNs);
-        isBulk = roundTripNs >= LONG_ROUND_TRIP_NS && rate >= LOWEST_RATE && rate <= HIGHEST_RATE;
-        isLight = roundTripNs > 0 && rate < LOWEST_RATE;
-        isSilent = rate < SILENT_RATE;
+        final double elapsedNs = (double) (nowNs - periodStartNs);
+        final double rate = (totalBytes - periodStartBytes) / elapsedNs;
+        isBulk = roundTripNs >= LONG_ROUND_TRIP_NS && rate >= HEAVY_RATE && rate <= HIGHEST_BULK_RATE;
+        isLight = workCount.getAndSet(0) / elapsedNs < HEAVY_WORK_RATE && rate < HEAVY_RATE && hasAgents;
+        isChanging &= nowNs - changeNs < PERIOD_NS;
         periodStartNs = nowNs;
         periodStartBytes = totalBytes;
     }
 
-    /** Decides whether the process is quiet. The driver calls this method before each sleep. Without it, the process is never quiet. */
-    boolean updateQuiet(final long nowNs) {
-        if (hasWorked) {
-            hasWorked = false;
-            workNs = nowNs;
+    /** Notes that a stream opens or closes. That takes steps of several threads, which do not wake each other. */
+    void onChange(final long nowNs) {
+        changeNs = nowNs;
+        if (!isChanging) {
+            isChanging = true;
+            services.wake();
+            agents.wake();
         }
-        final boolean isQuietNow = hasAgents && isSilent && nowNs - workNs >= QUIET_NS;
-        if (isQuietNow != isQuiet) {
-            isQuiet = isQuietNow;
-        }
-        return isQuietNow;
     }
 
-    /** Returns how long a thread should sleep now, if it usually sleeps for this time. */
+    /** Returns whether the driver can sleep until a datagram arrives or an agent wakes it. */
+    boolean isSignalled() {
+        return isLight && !isChanging;
+    }
+
+    /** Notes that the driver has moved data. More can wait for the pacer, which has no timer of its own. */
+    void onData() {
+        workNs = clock.nanoTime();
+    }
+
+    /** Notes that the driver may have made work for the agents. */
+    void wakeAgents() {
+        if (isLight) {
+            agents.wake();
+        }
+    }
+
+    /** Returns how long the driver or an agent should sleep now, if it usually sleeps for this time. */
     long sleepNs(final long usualNs) {
-        return isBulk || (isQuiet && !hasWorked) ? LONG_SLEEP_FACTOR * usualNs : usualNs;
+        if (mayRest && isSignalled()) {
+            return Math.max(usualNs, Math.min(clock.nanoTime() - workNs, LONGEST_SLEEP_NS));
+        }
+        return isBulk ? BULK_SLEEP_FACTOR * usualNs : usualNs;
     }
 
-    /** Returns a strategy that never spins, for any number of threads that carry no frames. */
-    IdleStrategy newIdleStrategy(final long usualNs) {
-        return new Sleep(usualNs, new AtomicReference<>(), new AtomicReference<>());
+    /** Returns a strategy that never spins, for threads that carry no frames. */
+    IdleStrategy newServiceStrategy(final long usualNs) {
+        return new Sleep() {
+            @Override
+            public void idle() {
+                services.park(isChanging ? usualNs : Math.max(usualNs, LONGEST_SLEEP_NS));
+            }
+
+            @Override
+            void onWork(final int count) {}
+        };
     }
 
-    /** Returns a strategy for the agents of sessions, which wakes the driver. */
+    /** Returns a strategy that never spins, for the agents of sessions. */
     IdleStrategy newAgentStrategy(final long usualNs) {
         hasAgents = true;
-        return new Sleep(usualNs, sleepingAgent, sleepingDriver);
+        return new Sleep() {
+            @Override
+            public void idle() {
+                agents.park(sleepNs(usualNs));
+            }
+
+            @Override
+            void onWork(final int count) {
+                workCount.getAndAdd(Math.min(count, Short.MAX_VALUE));
+                workNs = clock.nanoTime();
+                wakeDriver.run();
+                wakeAgents();
+            }
+        };
     }
 
-    /** Returns a strategy for the driver, which wakes an agent. */
-    IdleStrategy newDriverStrategy(final long usualNs) {
-        return new Sleep(usualNs, sleepingDriver, sleepingAgent);
-    }
-
-    private final class Sleep implements IdleStrategy {
-        private final long usualNs;
-        private final AtomicReference<Thread> own;
-        private final AtomicReference<Thread> other;
-
-        Sleep(final long usualNs, final AtomicReference<Thread> own, final AtomicReference<Thread> other) {
-            this.usualNs = usualNs;
-            this.own = own;
-            this.other = other;
-        }
+    private abstract static class Sleep implements IdleStrategy {
+        abstract void onWork(int count);
 
         @Override
         public void idle(final int workCount) {
-            if (workCount <= 0) {
+            if (workCount > 0) {
+                onWork(workCount);
+            } else {
                 idle();
-                return;
             }
-            if (!hasWorked) { // a write in each turn would move the cache line between the cores
-                hasWorked = true;
-            }
-            if (isLight || isQuiet) {
-                LockSupport.unpark(other.getAndSet(null));
-            }
-        }
-
-        @Override
-        public void idle() {
-            own.set(Thread.currentThread());
-            LockSupport.parkNanos(sleepNs(usualNs));
-            own.compareAndSet(Thread.currentThread(), null);
         }
 
         @Override
         public void reset() {}
+    }
+
+    /** Contains the threads that have slept. A running thread keeps its wake-up for the next sleep, so none is lost. */
+    private static final class Sleepers {
+        private final AtomicReferenceArray<Thread> threads = new AtomicReferenceArray<>(THREAD_LIMIT);
+
+        void park(final long sleepNs) {
+            if (!add(Thread.currentThread())) { // a new thread can have missed a wake-up
+                LockSupport.parkNanos(sleepNs);
+            }
+        }
+
+        private boolean add(final Thread own) {
+            int free = -1;
+            for (int i = 0; i < THREAD_LIMIT; i++) {
+                final Thread thread = threads.get(i);
+                if (own.equals(thread)) {
+                    return false;
+                }
+                free = free < 0 && (thread == null || !thread.isAlive()) ? i : free;
+            }
+            if (free >= 0) {
+                threads.set(free, own); // if two threads take one place, the other one repeats this at its next sleep
+            }
+            return free >= 0;
+        }
+
+        void wake() {
+            for (int i = 0; i < THREAD_LIMIT; i++) {
+                final Thread thread = threads.get(i);
+                if (thread != null && !thread.equals(Thread.currentThread())) {
+                    LockSupport.unpark(thread);
+                }
+            }
+        }
     }
 }

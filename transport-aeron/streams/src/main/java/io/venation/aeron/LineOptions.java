@@ -6,7 +6,8 @@ import org.agrona.SystemUtil;
  * Settings for streams to other machines.
  *
  * @param bytesPerSecond highest rate of each stream, ≥ 1,000. By default a stream finds the rate of its line.
- * @param parity         datagrams for each parity datagram, 1..64, or 0 for none. With parity, the receiver rebuilds one
+ * @param parity         datagrams for each parity datagram, 1..64, 0 for none, or
+ *     {@link #PARITY_AUTO}. With parity, the receiver rebuilds one
  *     lost datagram of each group without a round trip. Datagrams above 2,048 bytes have no parity.
  */
 public record LineOptions(long bytesPerSecond, int parity) {
@@ -21,8 +22,12 @@ public record LineOptions(long bytesPerSecond, int parity) {
     /** The rate of a stream that only its line limits. */
     public static final long NO_LIMIT = Long.MAX_VALUE;
 
+    /** The parity of a stream that chooses its strength from the measured loss. Its property is {@code auto}. */
+    public static final int PARITY_AUTO = Integer.MAX_VALUE;
+
+    static final int PARITY_LIMIT = 64;
+
     private static final long RATE_MINIMUM = 1_000;
-    private static final int PARITY_LIMIT = 64;
 
     /**
      * Checks the settings.
@@ -34,8 +39,9 @@ public record LineOptions(long bytesPerSecond, int parity) {
             throw new IllegalArgumentException(
                     RATE_PROPERTY + "=" + bytesPerSecond + ": must be at least " + RATE_MINIMUM + " bytes per second");
         }
-        if (parity < 0 || parity > PARITY_LIMIT) {
-            throw new IllegalArgumentException(PARITY_PROPERTY + "=" + parity + ": must be from 0 to " + PARITY_LIMIT);
+        if (parity < 0 || (parity > PARITY_LIMIT && parity != PARITY_AUTO)) {
+            throw new IllegalArgumentException(
+                    PARITY_PROPERTY + "=" + parity + ": must be from 0 to " + PARITY_LIMIT + ", or auto");
         }
     }
 
@@ -47,6 +53,9 @@ public record LineOptions(long bytesPerSecond, int parity) {
      */
     public static LineOptions ofProperties() {
         return new LineOptions(
-                SystemUtil.getSizeAsLong(RATE_PROPERTY, NO_LIMIT), SystemUtil.getSizeAsInt(PARITY_PROPERTY, 0));
+                SystemUtil.getSizeAsLong(RATE_PROPERTY, NO_LIMIT),
+                "auto".equalsIgnoreCase(System.getProperty(PARITY_PROPERTY))
+                        ? PARITY_AUTO
+                        : SystemUtil.getSizeAsInt(PARITY_PROPERTY, 0));
     }
 }

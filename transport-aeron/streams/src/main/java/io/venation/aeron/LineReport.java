@@ -21,6 +21,8 @@ import org.agrona.MutableDirectBuffer;
  *  60  +-------------------------------+-------------------------------+
  *      |  term id of the highest byte  |  its term offset              |
  *  68  +-------------------------------+-------------------------------+
+ *      |   features of the receiver    |
+ *  72  +-------------------------------+
  * </pre>
  */
 final class LineReport {
@@ -30,8 +32,13 @@ final class LineReport {
     static final int ROUND_TRIP_NS_OFFSET = OFFSET + 16;
     static final int TERM_ID_OFFSET = OFFSET + 24;
     static final int TERM_OFFSET_OFFSET = OFFSET + 28;
+    /** The report of an older receiver ends here. */
+    static final int FEATURES_OFFSET = OFFSET + 32;
     /** Bytes of a status message with a report. */
-    static final int END = OFFSET + 32;
+    static final int END = FEATURES_OFFSET + Integer.BYTES;
+
+    /** Feature: the receiver knows the short form of {@link ParityLayout}. */
+    static final int SHORT_PARITY = 1;
 
     /** Both ends add this to the length of each datagram: the headers of IPv4, UDP and the encryption, also on open lines. */
     static final int PACKET_OVERHEAD = 28 + DatagramLayout.OVERHEAD;
@@ -50,5 +57,6 @@ final class LineReport {
         message.putLong(ROUND_TRIP_NS_OFFSET, roundTripNs, ByteOrder.LITTLE_ENDIAN);
         message.putInt(TERM_ID_OFFSET, termId, ByteOrder.LITTLE_ENDIAN);
         message.putInt(TERM_OFFSET_OFFSET, termOffset, ByteOrder.LITTLE_ENDIAN);
+        message.putInt(FEATURES_OFFSET, SHORT_PARITY, ByteOrder.LITTLE_ENDIAN);
     }
 }

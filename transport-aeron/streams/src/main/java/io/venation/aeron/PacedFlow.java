@@ -6,6 +6,7 @@ import io.aeron.driver.UnicastFlowControl;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.LogBufferDescriptor;
+import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
 import io.venation.security.DatagramPeer;
 import java.net.InetSocketAddress;
@@ -21,6 +22,9 @@ import org.agrona.concurrent.status.CountersManager;
  * <p>One thread: the driver's sender.
  */
 final class PacedFlow extends UnicastFlowControl {
+    /** Aeron passes so many bytes of frames in one turn. The driver receives twice as much in its next turn, so it keeps up. */
+    private static final int RUN_LENGTH = 96 * 1024;
+
     private static final int PART_BITS = 10;
     private static final int PART_COUNT = 1 << PART_BITS;
 
@@ -37,13 +41,28 @@ final class PacedFlow extends UnicastFlowControl {
     private NetworkPublication publication;
     private LineRate rate;
     private RepairQueue repairs;
+    /** Null while the stream has no parity. */
     private ParityEncoder parity;
+    /** Null if the options fix the parity. */
+    private ParityStrength strength;
+
+    private boolean acceptsShortParity;
+    /** Another publication can copy the MTU of one with a tag, so Aeron must keep the true value. */
+    private boolean hasTag;
+    /** 0 until the stream has announced itself through {@link PacedSendEndpoint#send}. */
+    private int mtu;
+
+    private long newCount;
+    private long repairCount;
     private long sentBytes;
     private long repairedBytes;
     private int termBits;
     private int initialTermId;
     private long windowEnd;
     private long sentPosition;
+    /** Is ahead of Aeron's position if the socket has taken only a part of a run. */
+    private long addedPosition;
+
     private long arrivedPosition;
     /** Bytes of new data that {@link ZeroTail} has omitted. They do not count for the window, because they are not on the line. */
     private long omittedBytes;
@@ -74,6 +93,7 @@ final class PacedFlow extends UnicastFlowControl {
         TermMemory.require(context, channel, termLength);
         super.initialize(context, counters, channel, streamId, sessionId, registrationId, firstTermId, termLength);
         clock = context.nanoClock();
+        hasTag = channel.channelUri().entityTag() != null;
         initialTermId = firstTermId;
         termBits = LogBufferDescriptor.positionBitsToShift(termLength);
         pacing.add(channel.canonicalForm(), streamId, sessionId, this);
@@ -95,14 +115,29 @@ final class PacedFlow extends UnicastFlowControl {
         return rate != null;
     }
 
-    void onReport(final DirectBuffer message) {
+    /** Reads the MTU from the first announcement of the stream. Later ones would contain {@link #RUN_LENGTH} instead. */
+    void onOwnSetup(final SetupFlyweight setup) {
+        if (mtu == 0) {
+            mtu = setup.mtuLength();
+        }
+        setup.mtuLength(mtu);
+    }
+
+    int mtu() {
+        return mtu;
+    }
+
+    void onReport(final DirectBuffer message, final int length) {
         final long nowNs = clock.nanoTime();
         if (rate == null) {
-            rate = new LineRate(options.bytesPerSecond() / 1e9, nowNs, nowNs);
-            repairs = new RepairQueue();
-            parity = options.parity() > 0 ? new ParityEncoder(options.parity()) : null;
-            omittedBytesAt = new long[PART_COUNT];
+            beginPacing(nowNs);
+            if (!hasTag) {
+                DriverInternals.setRunLength(publication, RUN_LENGTH);
+            }
         }
+        acceptsShortParity = length >= LineReport.END
+                && (message.getInt(LineReport.FEATURES_OFFSET, ByteOrder.LITTLE_ENDIAN) & LineReport.SHORT_PARITY) != 0;
+        setParity(strength == null ? options.parity() : strength.groupLength(newCount, repairCount));
         arrivedPosition = Math.max(
                 arrivedPosition,
                 position(
@@ -123,6 +158,27 @@ final class PacedFlow extends UnicastFlowControl {
                 repairedBytes * 1_000_000 / Math.max(1, arrivedPosition + repairedBytes));
     }
 
+    void beginPacing(final long nowNs) {
+        rate = new LineRate(options.bytesPerSecond() / 1e9, nowNs, nowNs);
+        repairs = new RepairQueue();
+        strength = options.parity() == LineOptions.PARITY_AUTO ? new ParityStrength() : null;
+        omittedBytesAt = new long[PART_COUNT];
+    }
+
+    private void setParity(final int groupLength) {
+        if (groupLength == 0) {
+            parity = null;
+        } else if (parity == null) {
+            parity = new ParityEncoder(groupLength);
+        } else {
+            parity.groupLength(groupLength);
+        }
+    }
+
+    boolean acceptsShortParity() {
+        return acceptsShortParity;
+    }
+
     LineStatus status() {
         return status;
     }
@@ -132,16 +188,26 @@ final class PacedFlow extends UnicastFlowControl {
         return parity;
     }
 
-    /** Counts a datagram with the length that it has on the line. */
-    void onSent(final int length) {
-        rate.onSent(length + LineReport.PACKET_OVERHEAD);
-        sentBytes += length + LineReport.PACKET_OVERHEAD;
+    /** Counts datagrams with the length that each has on the line. */
+    void onSent(final int length, final int count) {
+        final int packetBytes = count * (length + LineReport.PACKET_OVERHEAD);
+        rate.onSent(packetBytes);
+        sentBytes += packetBytes;
     }
 
-    /** Records where a datagram of new data ends in its term, and how many of its bytes were omitted. */
-    void onOmitted(final int endOffset, final int omittedLength) {
+    /** Records adjacent datagrams of new data, which each fill so many bytes of the term, and how many of their bytes were omitted. */
+    void onAdded(final long position, final int spanLength, final int count, final int omittedLength) {
         omittedBytes += omittedLength;
-        omittedBytesAt[part(endOffset)] = omittedBytes;
+        newCount += count;
+        addedPosition = position;
+        for (int i = 0; i < count; i++) {
+            addedPosition += spanLength;
+            omittedBytesAt[part(addedPosition)] = omittedBytes;
+        }
+    }
+
+    long addedPosition() {
+        return addedPosition;
     }
 
     /** Returns the part of its term in which a position or a term offset lies. */
@@ -195,17 +261,17 @@ final class PacedFlow extends UnicastFlowControl {
             return senderLimit;
         }
         // If there is room for the next datagram, none waits.
-        if (parity != null && !parity.isEmpty() && senderLimit - senderPosition >= endpoint.longestLength()) {
-            endpoint.sendParity(this);
+        if (parity != null && !parity.isEmpty() && senderLimit - senderPosition >= mtu) {
+            endpoint.output().addParity(this);
         }
         final int budget = repair(rate.budget(nowNs));
-        endpoint.flush(this);
+        endpoint.output().flush(this);
         final long windowLength = rate.windowLength() + omittedBytes - omittedBytesAt[part(arrivedPosition)];
         return repairs.isEmpty()
                 ? Math.clamp(
                         Math.min(windowEnd, arrivedPosition + windowLength),
                         senderPosition,
-                        senderPosition + Math.max(0, budget))
+                        senderPosition + (budget > 0 ? Math.max(budget, mtu) : 0)) // a datagram can exceed any budget
                 : senderPosition;
     }
 
@@ -215,6 +281,7 @@ final class PacedFlow extends UnicastFlowControl {
         while (!repairs.isEmpty() && sentBytes < limit) {
             final long position = repairs.position();
             final int length = endpoint.repair(
+                    this,
                     publication,
                     initialTermId + (int) (position >>> termBits),
                     (int) position & (1 << termBits) - 1,
@@ -223,12 +290,13 @@ final class PacedFlow extends UnicastFlowControl {
                 return 0;
             }
             repairedBytes += length;
+            repairCount += length > 0 ? 1 : 0;
             repairs.remove(length > 0 ? length : repairs.length());
         }
         return (int) (limit - sentBytes);
     }
 
-    private long position(final int termId, final int termOffset) {
+    long position(final int termId, final int termOffset) {
         return LogBufferDescriptor.computePosition(termId, termOffset, termBits, initialTermId);
     }
 

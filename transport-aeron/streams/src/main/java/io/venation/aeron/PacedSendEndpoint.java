@@ -10,6 +10,7 @@ import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
+import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
 import io.venation.security.DatagramCipher;
 import io.venation.security.DatagramKeys;
@@ -21,7 +22,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.agrona.BitUtil;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -59,12 +59,10 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
 
     private final UnsafeBuffer datagram = new UnsafeBuffer(0, 0);
     /** Null until a stream of this socket is paced. */
-    private DatagramBatch batch;
-    /** The stream that has added the last datagram to {@link #batch}. */
-    private PacedFlow batchFlow;
+    private LineOutput output;
+    /** The stream of the running {@link #repair}, or null. */
+    private PacedFlow repairedFlow;
 
-    private int longestLength;
-    private boolean isRepairing;
     private int repairedLength;
 
     PacedSendEndpoint(
@@ -99,12 +97,13 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
     @Override
     public void openDatagramChannel(final AtomicCounter indicator) {
         super.openDatagramChannel(indicator);
-        WorkSignal.watch(receiveDatagramChannel, context);
+        SocketWait.watch(receiveDatagramChannel, context);
     }
 
     @Override
     public void close() {
         super.close();
+        SocketWait.release(context);
         pacing.remove(this);
     }
 
@@ -166,33 +165,12 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
     }
 
     private int write(final ByteBuffer message) {
-        return batch == null ? super.send(message) : batch.send(message);
+        return output == null ? super.send(message) : output.send(message);
     }
 
-    /**
-     * Adds data or parity of a paced stream to the batch, without the zeros at its end. {@link #flush} sends the batch.
-     *
-     * @return the number of omitted bytes, or {@link #BLOCKED}.
-     */
-    private int addTrimmed(final ByteBuffer message, final PacedFlow flow) {
-        final int length = message.remaining();
-        datagram.wrap(message, message.position(), length);
-        final int trimmedLength = ZeroTail.trimmedLength(datagram, length);
-        message.limit(message.position() + trimmedLength);
-        final ByteBuffer sent = cipher == null ? message : cipher.encrypt(message, flow.peer());
-        if (sent != null && batch.add(sent) == 0) {
-            return BLOCKED;
-        }
-        batchFlow = flow;
-        flow.onSent(trimmedLength);
-        return length - trimmedLength;
-    }
-
-    /** Sends the batch if this stream has added its last datagram. */
-    void flush(final PacedFlow flow) {
-        if (batchFlow == flow && batch.flush()) {
-            batchFlow = null;
-        }
+    /** Returns the output of the paced streams, once one of them has received a report. */
+    LineOutput output() {
+        return output;
     }
 
     /**
@@ -243,7 +221,9 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
         final PacedFlow flow = flows.remove(Hashing.compoundKey(publication.streamId(), publication.sessionId()));
         if (flow != null) {
             setups.remove(flow);
-            flush(flow);
+            if (flow.isPaced()) {
+                output.flush(flow);
+            }
         }
         super.unregisterForSend(publication);
     }
@@ -269,11 +249,11 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
         final PacedFlow flow = flows.get(Hashing.compoundKey(message.streamId(), message.sessionId()));
         if (flow != null) {
             flow.trimWindow(message);
-            if (length >= LineReport.END) {
-                if (batch == null) {
-                    batch = new DatagramBatch(sendDatagramChannel, super::send);
+            if (length >= LineReport.FEATURES_OFFSET && flow.mtu() > 0) {
+                if (output == null) {
+                    output = new LineOutput(new DatagramBatch(sendDatagramChannel, super::send), cipher);
                 }
-                flow.onReport(buffer);
+                flow.onReport(buffer, length);
             }
         }
         super.onStatusMessage(message, buffer, length, source, conductorProxy);
@@ -284,80 +264,48 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
      *
      * @return the bytes of the term that it covered; 0 if the stream no longer has them; or {@link #BLOCKED}.
      */
-    int repair(final NetworkPublication publication, final int termId, final int termOffset, final int length) {
-        isRepairing = true;
+    int repair(
+            final PacedFlow flow,
+            final NetworkPublication publication,
+            final int termId,
+            final int termOffset,
+            final int length) {
+        repairedFlow = flow;
         repairedLength = 0;
         try {
-            publication.resend(termId, termOffset, Math.min(length, longestLength));
+            publication.resend(termId, termOffset, Math.min(length, flow.mtu()));
         } catch (final IndexOutOfBoundsException e) {
             return 0; // the request begins inside a frame, whose data looks like a wrong length
         } finally {
-            isRepairing = false;
+            repairedFlow = null;
         }
         return Math.min(repairedLength, length);
     }
 
-    /** Aeron calls this for each datagram, also during {@link #repair}. */
+    /** Aeron calls this for each datagram, also during {@link #repair}. For a paced stream, it passes the frames of several datagrams. */
     @Override
     public int send(final ByteBuffer buffer) {
         final int length = buffer.remaining();
-        longestLength = Math.max(longestLength, length);
-        if (batch == null) {
-            return transmit(buffer);
+        if (repairedFlow != null) {
+            final int spanLength = output.addRepair(buffer, repairedFlow);
+            repairedLength = spanLength == BLOCKED ? BLOCKED : repairedLength + spanLength;
+            return spanLength > 0 ? length : 0;
         }
         datagram.wrap(buffer, buffer.position(), length);
-        final int spanLength = spanLength(length);
-        final PacedFlow flow = spanLength == 0 ? null : flow(DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET);
-        if (flow == null || !flow.isPaced()) {
-            return transmit(buffer);
-        }
-        final int omittedLength = addTrimmed(buffer, flow);
-        if (isRepairing) {
-            repairedLength = omittedLength == BLOCKED ? BLOCKED : repairedLength + spanLength;
-        } else if (omittedLength != BLOCKED) {
-            flow.onOmitted(DataHeaderFlyweight.termOffset(datagram, 0) + spanLength, omittedLength);
-            addToParity(flow, length, spanLength);
-        }
-        return omittedLength == BLOCKED ? 0 : length;
-    }
-
-    private void addToParity(final PacedFlow flow, final int length, final int spanLength) {
-        if (flow.parity() != null && length <= ParityLayout.DATAGRAM_LIMIT) {
-            flow.parity().add(datagram, length, spanLength);
-            if (flow.parity().isComplete()) {
-                sendParity(flow);
-            }
-        }
-    }
-
-    /** Returns the length of the longest datagram so far. */
-    int longestLength() {
-        return longestLength;
-    }
-
-    /** Sends the parity of the datagrams since the last one. */
-    void sendParity(final PacedFlow flow) {
-        addTrimmed(flow.parity().finish(), flow);
-        flow.parity().reset();
-    }
-
-    /** Returns how many bytes of the term the frames of the datagram fill. Padding is sent as a header only. */
-    private int spanLength(final int length) {
         final int type = FrameDescriptor.frameType(datagram, 0);
-        if (type != DataHeaderFlyweight.HDR_TYPE_DATA && type != DataHeaderFlyweight.HDR_TYPE_PAD) {
-            return 0;
-        }
-        int offset = 0;
-        int spanLength = 0;
-        while (offset <= length - DataHeaderFlyweight.HEADER_LENGTH) {
-            final int frameLength = BitUtil.align(
-                    DataHeaderFlyweight.fragmentLength(datagram, offset), FrameDescriptor.FRAME_ALIGNMENT);
-            if (frameLength <= 0) {
-                return 0; // a heartbeat, or a receiver has requested data from inside a frame
+        final boolean hasFrames = (type == HeaderFlyweight.HDR_TYPE_DATA || type == HeaderFlyweight.HDR_TYPE_PAD)
+                && DataHeaderFlyweight.fragmentLength(datagram, 0) > 0;
+        if (type == HeaderFlyweight.HDR_TYPE_SETUP) {
+            final PacedFlow flow = flow(DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET);
+            if (flow != null) {
+                flow.onOwnSetup(new SetupFlyweight(datagram));
             }
-            spanLength += frameLength;
-            offset += frameLength;
+        } else if (hasFrames && output != null) {
+            final PacedFlow flow = flow(DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET);
+            if (flow != null && flow.isPaced()) {
+                return output.addNew(buffer, flow) ? length : 0;
+            }
         }
-        return spanLength;
+        return transmit(buffer);
     }
 }

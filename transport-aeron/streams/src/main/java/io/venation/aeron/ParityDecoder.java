@@ -1,5 +1,10 @@
 package io.venation.aeron;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.aeron.logbuffer.FrameDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -9,58 +14,105 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class ParityDecoder {
     private static final int DATAGRAMS = 128;
+    private static final int HEADER_LENGTH = DataHeaderFlyweight.HEADER_LENGTH;
 
     private final long[] positions = new long[DATAGRAMS];
-    private final UnsafeBuffer[] datagrams = new UnsafeBuffer[DATAGRAMS];
+    private final byte[][] datagrams = new byte[DATAGRAMS][];
     private final int[] lengths = new int[DATAGRAMS];
     private final int[] spanLengths = new int[DATAGRAMS];
-    private int count;
+    private final byte[] sum = new byte[ParityLayout.DATAGRAM_LIMIT];
+    private final DataHeaderFlyweight rebuilt = new DataHeaderFlyweight(new UnsafeBuffer(sum));
+    /** The kept datagrams have the numbers between these two, and ascending positions. */
+    private long firstNumber;
 
-    /** Keeps a datagram that is new, and fills a number of bytes in the term. */
-    void add(final long position, final DirectBuffer datagram, final int length, final int spanLength) {
+    private long endNumber;
+    private long rebuiltPosition;
+
+    /**
+     * Keeps a datagram that follows all earlier ones, and fills a number of bytes in the term. A repair must not be kept, because the sender
+     * can divide its frames in another way than before.
+     */
+    void add(final long position, final DirectBuffer buffer, final int offset, final int length, final int spanLength) {
         if (length > ParityLayout.DATAGRAM_LIMIT) {
             return;
         }
-        final int index = count++ & DATAGRAMS - 1;
-        if (datagrams[index] == null || datagrams[index].capacity() < length) {
-            datagrams[index] = new UnsafeBuffer(new byte[length]);
+        final int index = index(endNumber++);
+        firstNumber = Math.max(firstNumber, endNumber - DATAGRAMS);
+        if (datagrams[index] == null || datagrams[index].length < length) {
+            datagrams[index] = new byte[length];
         }
-        datagrams[index].putBytes(0, datagram, 0, length);
+        buffer.getBytes(offset, datagrams[index], 0, length);
         positions[index] = position;
         lengths[index] = length;
         spanLengths[index] = spanLength;
     }
 
+    private static int index(final long number) {
+        return (int) number & (DATAGRAMS - 1);
+    }
+
     /**
-     * Rebuilds the missing datagram of a group.
+     * Rebuilds the missing datagram of a group. Each kept datagram serves one parity, so a sender cannot cause this work again.
      *
      * @param position of the group.
-     * @param parity   the parity datagram, which this method changes.
-     * @param length   of the parity datagram.
-     * @return the length of the rebuilt datagram, which starts at {@link ParityLayout#DATA_OFFSET} in the parity; 0 if
-     *     not exactly one is missing, or the parity is malformed.
+     * @param parity   the parity datagram, in either form.
+     * @param length   of the parity datagram, at least a header.
+     * @return the length of the {@link #rebuilt} datagram; 0 if not exactly one is missing, or the parity is malformed.
      */
     int rebuild(final long position, final UnsafeBuffer parity, final int length) {
-        int missingSpan = parity.getInt(ParityLayout.SPAN_OFFSET);
-        final long end = position + missingSpan;
-        final int missing = (parity.getShort(ParityLayout.COUNT_OFFSET) & 0xffff) - 1;
-        int found = 0;
-        int rebuiltLength = parity.getShort(ParityLayout.LENGTH_OFFSET) & 0xffff;
-        for (int i = Math.max(0, count - DATAGRAMS); i < count; i++) {
-            final int index = i & DATAGRAMS - 1;
-            if (positions[index] >= position && positions[index] < end) {
-                if (ParityLayout.DATA_OFFSET + lengths[index] > length || ++found > missing) {
-                    return 0;
-                }
-                missingSpan -= spanLengths[index];
-                rebuiltLength ^= lengths[index];
-                ParityEncoder.xor(parity, ParityLayout.DATA_OFFSET, datagrams[index], 0, lengths[index]);
-                lengths[index] = 0; // each datagram has one parity; more of them must not cause this work again
-            }
+        final boolean isShort = FrameDescriptor.frameType(parity, 0) == ParityLayout.SHORT_TYPE;
+        final int sumLength = isShort ? length : length - ParityLayout.DATA_OFFSET;
+        int missingSpan = isShort
+                ? field(parity, ParityLayout.SPAN_OFFSET) * ParityLayout.SHORT_SPAN_UNIT
+                : parity.getInt(ParityLayout.SPAN_OFFSET, LITTLE_ENDIAN);
+        int rebuiltLength = field(parity, ParityLayout.LENGTH_OFFSET);
+        final long endPosition = position + missingSpan;
+        while (firstNumber < endNumber && positions[index(firstNumber)] < position) {
+            firstNumber++;
         }
-        // The sender may have repeated two datagrams as one, and then the count says nothing.
-        return found == missing && rebuiltLength == missingSpan && ParityLayout.DATA_OFFSET + rebuiltLength <= length
-                ? rebuiltLength
-                : 0;
+        final long groupNumber = firstNumber;
+        int longest = 0;
+        rebuiltPosition = position;
+        for (; firstNumber < endNumber && positions[index(firstNumber)] < endPosition; firstNumber++) {
+            final int index = index(firstNumber);
+            rebuiltPosition += positions[index] == rebuiltPosition ? spanLengths[index] : 0;
+            missingSpan -= spanLengths[index];
+            rebuiltLength ^= lengths[index];
+            longest = Math.max(longest, lengths[index]);
+        }
+        if (firstNumber - groupNumber != field(parity, ParityLayout.COUNT_OFFSET) - 1
+                || rebuiltLength != missingSpan
+                || rebuiltLength < HEADER_LENGTH
+                || Math.max(rebuiltLength, longest) > Math.min(sumLength, sum.length)) {
+            return 0;
+        }
+        combine(parity, isShort, groupNumber, rebuiltLength);
+        return rebuiltLength;
+    }
+
+    private void combine(final UnsafeBuffer parity, final boolean isShort, final long groupNumber, final int length) {
+        parity.getBytes(isShort ? 0 : ParityLayout.DATA_OFFSET, sum, 0, length);
+        if (isShort) {
+            rebuilt.reservedValue(0).frameLength(field(parity, ParityLayout.SHORT_FRAME_LENGTH_OFFSET));
+        }
+        for (long number = groupNumber; number < firstNumber; number++) {
+            ParityLayout.xor(sum, datagrams[index(number)], Math.min(length, lengths[index(number)]));
+        }
+        if (isShort) {
+            rebuilt.version(HeaderFlyweight.CURRENT_VERSION).headerType(HeaderFlyweight.HDR_TYPE_DATA);
+        }
+    }
+
+    private static int field(final UnsafeBuffer parity, final int offset) {
+        return Short.toUnsignedInt(parity.getShort(offset, LITTLE_ENDIAN));
+    }
+
+    /** Returns the last rebuilt datagram. After a short parity, the caller must write its ids and its position. */
+    DataHeaderFlyweight rebuilt() {
+        return rebuilt;
+    }
+
+    long rebuiltPosition() {
+        return rebuiltPosition;
     }
 }

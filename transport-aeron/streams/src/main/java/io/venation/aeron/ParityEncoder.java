@@ -1,97 +1,99 @@
 package io.venation.aeron;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Builds the parity datagrams of one stream. One thread: the driver's sender. Allocates when a datagram is longer. */
+/** Builds the parity datagrams of one stream. One thread: the driver's sender. Allocates nothing. */
 final class ParityEncoder {
-    private final int groupLength;
-    private final DataHeaderFlyweight header = new DataHeaderFlyweight();
-    private ByteBuffer bytes = ByteBuffer.allocateDirect(ParityLayout.DATA_OFFSET + ChannelProfile.NETWORK_MTU);
-    private UnsafeBuffer parity = new UnsafeBuffer(bytes);
+    private static final int HEADER_LENGTH = DataHeaderFlyweight.HEADER_LENGTH;
+
+    private final ByteBuffer bytes = ByteBuffer.allocateDirect(ParityLayout.DATA_OFFSET + ParityLayout.DATAGRAM_LIMIT);
+    private final DataHeaderFlyweight parity = new DataHeaderFlyweight(bytes);
+    private final byte[] copy = new byte[ParityLayout.DATAGRAM_LIMIT];
+    private final byte[] sum = new byte[ParityLayout.DATAGRAM_LIMIT];
+    private final DataHeaderFlyweight headerSum = new DataHeaderFlyweight(new UnsafeBuffer(sum));
+    private int groupLength;
     private int count;
     private int length;
     private int lengths;
     private int spanLength;
+    private boolean hasPadding;
 
-    /**
-     * Creates an encoder without datagrams.
-     *
-     * @param groupLength datagrams for each parity datagram, 1..64.
-     */
+    /** Creates an encoder without datagrams, see {@link #groupLength}. */
     ParityEncoder(final int groupLength) {
         this.groupLength = groupLength;
+    }
+
+    /** Sets the number of datagrams for each parity datagram, 1..64. */
+    void groupLength(final int datagramCount) {
+        groupLength = datagramCount;
     }
 
     boolean isEmpty() {
         return count == 0;
     }
 
-    boolean isComplete() {
-        return count >= groupLength;
+    /** Returns how many datagrams the group lacks. It is complete if the result is not positive. */
+    int room() {
+        return groupLength - count;
     }
 
     /**
      * Adds the next datagram of the stream.
      *
-     * @param datagram       starts with the header of its first frame.
-     * @param datagramLength bytes.
+     * @param offset         of the header of its first frame.
+     * @param datagramLength bytes, up to {@link ParityLayout#DATAGRAM_LIMIT}.
      * @param datagramSpan   bytes that its frames fill in the term.
      */
-    void add(final DirectBuffer datagram, final int datagramLength, final int datagramSpan) {
-        if (ParityLayout.DATA_OFFSET + datagramLength > bytes.capacity()) {
-            final ByteBuffer longer = ByteBuffer.allocateDirect(ParityLayout.DATA_OFFSET + datagramLength);
-            longer.put(bytes.clear()).clear();
-            bytes = longer;
-            parity = new UnsafeBuffer(longer);
-        }
+    void add(final DirectBuffer buffer, final int offset, final int datagramLength, final int datagramSpan) {
         if (count == 0) {
-            parity.putBytes(0, datagram, 0, DataHeaderFlyweight.HEADER_LENGTH);
+            parity.putBytes(0, buffer, offset, HEADER_LENGTH);
         }
-        xor(parity, ParityLayout.DATA_OFFSET, datagram, 0, datagramLength);
+        buffer.getBytes(offset, copy, 0, datagramLength);
+        ParityLayout.xor(sum, copy, datagramLength);
         count++;
         length = Math.max(length, datagramLength);
         lengths ^= datagramLength;
         spanLength += datagramSpan;
+        hasPadding |= buffer.getShort(offset + HeaderFlyweight.TYPE_FIELD_OFFSET) == HeaderFlyweight.HDR_TYPE_PAD
+                || datagramSpan != datagramLength;
     }
 
-    /** Returns the parity of the group. Send it, and then call {@link #reset()}. */
-    ByteBuffer finish() {
-        header.wrap(parity);
-        header.headerType(ParityLayout.TYPE).frameLength(ParityLayout.DATA_OFFSET + length);
-        header.version(HeaderFlyweight.CURRENT_VERSION);
-        parity.putShort(ParityLayout.COUNT_OFFSET, (short) count);
-        parity.putShort(ParityLayout.LENGTH_OFFSET, (short) lengths);
-        parity.putInt(ParityLayout.SPAN_OFFSET, spanLength);
-        return bytes.clear().limit(ParityLayout.DATA_OFFSET + length);
-    }
-
-    /** Begins the next group. */
-    void reset() {
-        parity.setMemory(ParityLayout.DATA_OFFSET, length, (byte) 0);
+    /**
+     * Returns the parity of the group, which is valid until the next {@link #add}, and begins the next group.
+     *
+     * @param mayBeShort whether the receiver knows the short form. That form has no room for padding and reserved values.
+     */
+    ByteBuffer finish(final boolean mayBeShort) {
+        final boolean isShort = mayBeShort && !hasPadding && headerSum.reservedValue() == 0;
+        final int omittedLength = isShort ? HEADER_LENGTH : 0;
+        final int parityLength = ParityLayout.DATA_OFFSET + length - omittedLength;
+        parity.version(HeaderFlyweight.CURRENT_VERSION)
+                .headerType(isShort ? ParityLayout.SHORT_TYPE : ParityLayout.TYPE)
+                .frameLength(parityLength);
+        parity.putShort(ParityLayout.COUNT_OFFSET, (short) count, LITTLE_ENDIAN);
+        parity.putShort(ParityLayout.LENGTH_OFFSET, (short) lengths, LITTLE_ENDIAN);
+        if (isShort) {
+            parity.flags(headerSum.flags());
+            parity.putShort(
+                    ParityLayout.SPAN_OFFSET, (short) (spanLength / ParityLayout.SHORT_SPAN_UNIT), LITTLE_ENDIAN);
+            parity.putShort(ParityLayout.SHORT_FRAME_LENGTH_OFFSET, (short) headerSum.frameLength(), LITTLE_ENDIAN);
+        } else {
+            parity.putInt(ParityLayout.SPAN_OFFSET, spanLength, LITTLE_ENDIAN);
+        }
+        parity.putBytes(ParityLayout.DATA_OFFSET, sum, omittedLength, length - omittedLength);
+        Arrays.fill(sum, 0, length, (byte) 0);
         count = 0;
         length = 0;
         lengths = 0;
         spanLength = 0;
-    }
-
-    /** Combines bytes of a source into a target. */
-    static void xor(
-            final UnsafeBuffer target,
-            final int targetOffset,
-            final DirectBuffer source,
-            final int sourceOffset,
-            final int length) {
-        int i = 0;
-        for (; i <= length - Long.BYTES; i += Long.BYTES) {
-            target.putLong(targetOffset + i, target.getLong(targetOffset + i) ^ source.getLong(sourceOffset + i));
-        }
-        for (; i < length; i++) {
-            target.putByte(
-                    targetOffset + i, (byte) (target.getByte(targetOffset + i) ^ source.getByte(sourceOffset + i)));
-        }
+        hasPadding = false;
+        return bytes.clear().limit(parityLength);
     }
 }

@@ -4,7 +4,7 @@ import io.aeron.protocol.DataHeaderFlyweight;
 
 /**
  * Lays out a parity datagram: the XOR of consecutive datagrams of one stream. With it, the receiver rebuilds one lost
- * datagram of the group without a round trip. Aeron ignores the type of the frame.
+ * datagram of the group without a round trip. Aeron ignores both types of the frame.
  *
  * <pre>
  *   0  +---------------------------------------------------------------+
@@ -17,18 +17,47 @@ import io.aeron.protocol.DataHeaderFlyweight;
  *  32  +---------------------------------------------------------------+
  *      |  XOR of the datagrams, as long as the longest                ...
  * </pre>
+ *
+ * <p>The short form is no longer than the datagrams, so it fits the MTU and their batch. It omits the XOR of their first 32 bytes, and
+ * needs a receiver that {@linkplain LineReport#SHORT_PARITY reports} it.
+ *
+ * <pre>
+ *   0  +---------------------------------------------------------------+
+ *      |  the same header, type {@link #SHORT_TYPE}, XOR of the flags         |
+ *  24  +-------------------------------+-------------------------------+
+ *      |      datagrams (u16)          |   XOR of their lengths (u16)  |
+ *  28  +-------------------------------+-------------------------------+
+ *      |  bytes of the term / 32 (u16) |  XOR of frame lengths (u16)   |
+ *  32  +-------------------------------+-------------------------------+
+ *      |  XOR of the datagrams from byte 32 on                        ...
+ * </pre>
  */
 final class ParityLayout {
     /** Aeron keeps this type for extensions. */
     static final int TYPE = 0xffff;
 
+    static final int SHORT_TYPE = 0xfffe;
+
     static final int COUNT_OFFSET = DataHeaderFlyweight.RESERVED_VALUE_OFFSET;
     static final int LENGTH_OFFSET = COUNT_OFFSET + 2;
     static final int SPAN_OFFSET = COUNT_OFFSET + 4;
+    static final int SHORT_FRAME_LENGTH_OFFSET = SPAN_OFFSET + 2;
+    static final int SHORT_SPAN_UNIT = 32;
     /** Longer datagrams are not rebuilt, because a receiver keeps copies of the last ones of each image. */
     static final int DATAGRAM_LIMIT = 2_048;
 
     static final int DATA_OFFSET = DataHeaderFlyweight.HEADER_LENGTH;
 
     private ParityLayout() {}
+
+    static boolean isParity(final int frameType) {
+        return frameType == TYPE || frameType == SHORT_TYPE;
+    }
+
+    /** Combines bytes of a source into a target. The JVM compiles this loop to vector instructions. */
+    static void xor(final byte[] target, final byte[] source, final int length) {
+        for (int i = 0; i < length; i++) {
+            target[i] ^= source[i];
+        }
+    }
 }

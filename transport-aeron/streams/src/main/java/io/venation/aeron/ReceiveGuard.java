@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.status.AtomicCounter;
 import org.agrona.concurrent.status.CountersManager;
@@ -45,6 +46,8 @@ final class ReceiveGuard implements ReceiveChannelEndpointSupplier, CongestionCo
     private final List<GuardedReceiveEndpoint> endpoints = new CopyOnWriteArrayList<>();
     /** The lines of all images from other machines. The driver's conductor changes the list. */
     private final List<ImageLine> lines = new CopyOnWriteArrayList<>();
+
+    private final AtomicLong setupCount = new AtomicLong();
 
     private long refusedCount;
     private long nextReportNs;
@@ -143,6 +146,15 @@ final class ReceiveGuard implements ReceiveChannelEndpointSupplier, CongestionCo
             }
         }
         return null;
+    }
+
+    void onSetup() {
+        setupCount.getAndIncrement();
+    }
+
+    /** Returns how many announcements of streams have arrived. */
+    long setupCount() {
+        return setupCount.get();
     }
 
     /** Returns whether another machine sends to this driver. */

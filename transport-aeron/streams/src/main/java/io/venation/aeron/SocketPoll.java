@@ -8,7 +8,8 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * Reads a socket for the driver. The driver reads all its sockets for each datagram that it sends or receives, and most of them
- * are empty. On a line, it therefore skips an empty socket for a time that is shorter than its sleep.
+ * are empty. On a line, it therefore skips an empty socket for a time that is shorter than its sleep, unless a
+ * datagram would end that sleep.
  *
  * <p>One thread: the driver's sender or its receiver.
  */
@@ -44,7 +45,7 @@ final class SocketPoll implements Function<ByteBuffer, InetSocketAddress> {
     @Override
     public InetSocketAddress apply(final ByteBuffer buffer) {
         final long nowNs = clock.nanoTime();
-        if (driverSleeps() && nowNs - emptyNs < PAUSE_NS) {
+        if (driverSleeps() && !idle.awaitsEvents() && nowNs - emptyNs < PAUSE_NS) {
             return null;
         }
         final InetSocketAddress source = socket.apply(buffer);

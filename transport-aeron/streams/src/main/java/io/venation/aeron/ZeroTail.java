@@ -56,7 +56,8 @@ final class ZeroTail {
     private static int declaredLength(final UnsafeBuffer datagram) {
         final int type = FrameDescriptor.frameType(datagram, 0);
         final int frameLength = DataHeaderFlyweight.fragmentLength(datagram, 0);
-        return (type == DataHeaderFlyweight.HDR_TYPE_DATA || type == ParityLayout.TYPE) && frameLength <= DATAGRAM_LIMIT
+        return (type == DataHeaderFlyweight.HDR_TYPE_DATA || ParityLayout.isParity(type))
+                        && frameLength <= DATAGRAM_LIMIT
                 ? BitUtil.align(frameLength, UNIT)
                 : 0;
     }

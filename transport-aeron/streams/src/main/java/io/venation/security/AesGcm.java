@@ -4,9 +4,9 @@ import io.venation.nativehash.SystemCipher;
 import java.nio.ByteBuffer;
 
 /**
- * Encrypts and decrypts datagrams with one AES-256 key. A datagram has the {@link DatagramLayout}, and begins at index 0 of its
- * buffer. Its plain contents are in another buffer. Both buffers are direct. Their positions and limits do not change, and all
- * bytes must be before the limits. One thread.
+ * Encrypts and decrypts datagrams with one AES-256 key. A <i>run</i> is adjacent datagrams of the {@link DatagramLayout} with one
+ * length and consecutive counters. Their plain contents are adjacent in another buffer. Both buffers are direct. Their positions and
+ * limits do not change, and all bytes must be before the limits. One thread.
  */
 sealed interface AesGcm permits JdkAesGcm, SystemAesGcm {
     /** This system property selects {@code jdk}, {@code openssl} or {@code libgcrypt} instead of the fastest library. */
@@ -47,15 +47,20 @@ sealed interface AesGcm permits JdkAesGcm, SystemAesGcm {
         return library == null ? new JdkAesGcm(key) : new SystemAesGcm(library, key);
     }
 
-    /** Encrypts the remaining bytes of the contents into a datagram that has its nonce, and writes the tag. */
-    void encrypt(ByteBuffer contents, ByteBuffer datagram);
+    /**
+     * Encrypts a run whose first datagram has its nonce. Writes the other nonces and the tags.
+     *
+     * @param length of the contents of each datagram.
+     */
+    void encrypt(ByteBuffer contents, int contentsOffset, int length, int count, ByteBuffer datagrams, int offset);
 
     /**
-     * Decrypts a datagram whose contents have this length. Writes them from index 0 on.
+     * Decrypts datagrams as far as they are a genuine run. The buffer of the contents receives no bytes of a forged datagram.
      *
-     * @return false if the tag does not match. The buffer of the contents then has no bytes of this datagram.
+     * @param length of the contents of each datagram.
+     * @return the number of decrypted datagrams.
      */
-    boolean decrypt(ByteBuffer datagram, int length, ByteBuffer contents);
+    int decrypt(ByteBuffer datagrams, int offset, int length, int count, ByteBuffer contents, int contentsOffset);
 
     /** Frees memory outside the heap now. Otherwise the garbage collector does that. The key must not be used afterwards. */
     default void free() {}

@@ -38,8 +38,8 @@ public final class CipherWarmUp {
         final ByteBuffer contents = DatagramCipher.newBuffer();
         for (int i = 0; i < COUNT; i++) {
             final int length = i % LONG_INTERVAL == 0 ? LONG_LENGTH : SHORT_LENGTH;
-            sender.encrypt(contents.limit(length), datagram, 0);
-            receiver.decrypt(datagram, length, contents);
+            sender.encrypt(contents, 0, length, 1, datagram, 0, 0);
+            receiver.decrypt(datagram, 0, length, 1, contents, 0);
         }
     }
 }

@@ -62,12 +62,45 @@ public final class DatagramCipher {
      *     there are no keys for the peer.
      */
     public ByteBuffer encrypt(final ByteBuffer message, final DatagramPeer peer) {
+        final int length = message.remaining();
+        return encryptRun(message, message.position(), length, 1, encrypted.clear(), 0, peer)
+                ? encrypted.limit(length + DatagramLayout.OVERHEAD)
+                : null;
+    }
+
+    /**
+     * Encrypts adjacent datagrams of one length. No position or limit changes.
+     *
+     * @param contents       direct.
+     * @param contentsOffset of the first datagram.
+     * @param length         of each datagram, before the encryption.
+     * @param count          of the datagrams.
+     * @param datagrams      direct and little-endian; receives them without gaps, each {@link DatagramLayout#OVERHEAD} bytes longer.
+     * @param offset         for the first of them.
+     * @param peer           to send them to, or null.
+     * @return false if there are no keys for the peer.
+     */
+    public boolean encryptRun(
+            final ByteBuffer contents,
+            final int contentsOffset,
+            final int length,
+            final int count,
+            final ByteBuffer datagrams,
+            final int offset,
+            final DatagramPeer peer) {
+        requireLittleEndian(datagrams);
         final SendKey key = peer == null ? null : peer.sendKey(isSender);
-        if (key == null) {
-            return null;
+        if (key != null) {
+            key.encrypt(contents, contentsOffset, length, count, datagrams, offset, clock.nanoTime());
         }
-        key.encrypt(message, encrypted.clear(), clock.nanoTime());
-        return encrypted.limit(message.remaining() + DatagramLayout.OVERHEAD);
+        return key != null;
+    }
+
+    /** In the other byte order, the counters of two runs could overlap. */
+    private static void requireLittleEndian(final ByteBuffer datagrams) {
+        if (datagrams.order() != ByteOrder.LITTLE_ENDIAN) {
+            throw new IllegalArgumentException("order=" + datagrams.order() + ": must be little-endian");
+        }
     }
 
     /**
@@ -113,16 +146,46 @@ public final class DatagramCipher {
 
     /** Decrypts {@link #datagram}, which has this length. If it is genuine, the buffer has its contents up to the position. */
     private boolean decrypt(final int length, final ByteBuffer buffer) {
-        final int plainLength = length - DatagramLayout.OVERHEAD;
-        final boolean fits = plainLength >= 0 && plainLength <= buffer.capacity();
-        final ReceiveKey key = fits ? keys.receiveKey(datagram.getInt(DatagramLayout.KEY_NUMBER_OFFSET)) : null;
-        if (key == null || key.isForSender() != isSender || !key.decrypt(datagram, plainLength, buffer.clear())) {
-            refusals.increment();
+        if (decryptRun(datagram, 0, length, 1, buffer.clear(), 0) == 0) {
             return false;
         }
-        lastKey = key;
-        buffer.position(plainLength);
+        buffer.position(length - DatagramLayout.OVERHEAD);
         return true;
+    }
+
+    /**
+     * Decrypts adjacent datagrams of one length. It ends before a datagram that is forged or repeated, or that does not have the next
+     * counter. No position or limit changes.
+     *
+     * @param datagrams      direct and little-endian.
+     * @param offset         of the first datagram.
+     * @param length         of each encrypted datagram.
+     * @param count          of the datagrams, ≥ 1.
+     * @param contents       direct; receives their contents without gaps.
+     * @param contentsOffset for the first contents.
+     * @return the number of accepted datagrams, which have one {@link #source}. If it is 0, the first datagram is counted as dropped.
+     */
+    public int decryptRun(
+            final ByteBuffer datagrams,
+            final int offset,
+            final int length,
+            final int count,
+            final ByteBuffer contents,
+            final int contentsOffset) {
+        requireLittleEndian(datagrams);
+        final int plainLength = length - DatagramLayout.OVERHEAD;
+        final boolean fits = plainLength >= 0 && (long) plainLength * count <= contents.limit() - contentsOffset;
+        final ReceiveKey key =
+                fits ? keys.receiveKey(datagrams.getInt(offset + DatagramLayout.KEY_NUMBER_OFFSET)) : null;
+        final int acceptedCount = key == null || key.isForSender() != isSender
+                ? 0
+                : key.decrypt(datagrams, offset, plainLength, count, contents, contentsOffset);
+        if (acceptedCount == 0) {
+            refusals.increment();
+        } else {
+            lastKey = key;
+        }
+        return acceptedCount;
     }
 
     /**

@@ -32,4 +32,14 @@ public final class DatagramLayout {
     public static final int DATAGRAM_LIMIT = 65_536;
 
     private DatagramLayout() {}
+
+    /** Returns the lower bits of a counter, which count the datagrams of its key. */
+    static int numberInKey(final long counter) {
+        return (int) counter & ((1 << KEY_BITS) - 1);
+    }
+
+    /** Returns how many counters from this one on belong to the same key. */
+    static int countersLeft(final long counter) {
+        return (1 << KEY_BITS) - numberInKey(counter);
+    }
 }

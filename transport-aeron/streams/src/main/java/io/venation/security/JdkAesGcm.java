@@ -5,6 +5,7 @@ import static io.venation.security.DatagramLayout.TAG_LENGTH;
 
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
+import java.util.Arrays;
 import javax.crypto.Cipher;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
@@ -20,6 +21,8 @@ final class JdkAesGcm implements AesGcm {
 
     private final SecretKey key;
     private final Cipher cipher;
+    /** Of the next datagram of a run. */
+    private final byte[] nonce = new byte[NONCE_LENGTH];
 
     private record Copies(byte[] input, byte[] output) {}
 
@@ -33,27 +36,63 @@ final class JdkAesGcm implements AesGcm {
     }
 
     @Override
-    public void encrypt(final ByteBuffer contents, final ByteBuffer datagram) {
+    public void encrypt(
+            final ByteBuffer contents,
+            final int contentsOffset,
+            final int length,
+            final int count,
+            final ByteBuffer datagrams,
+            final int offset) {
         final Copies copies = COPIES.get();
-        final int length = contents.remaining();
-        datagram.get(0, copies.input, 0, NONCE_LENGTH);
-        contents.get(contents.position(), copies.input, NONCE_LENGTH, length);
-        try {
-            datagram.put(NONCE_LENGTH, copies.output, 0, apply(Cipher.ENCRYPT_MODE, copies, length));
-        } catch (final GeneralSecurityException e) {
-            throw new IllegalStateException("cannot encrypt a datagram", e);
+        datagrams.get(offset, copies.input, 0, NONCE_LENGTH);
+        for (int i = 0; i < count; i++) {
+            final int datagramOffset = offset + i * (length + DatagramLayout.OVERHEAD);
+            contents.get(contentsOffset + i * length, copies.input, NONCE_LENGTH, length);
+            datagrams.put(datagramOffset, copies.input, 0, NONCE_LENGTH);
+            try {
+                datagrams.put(
+                        datagramOffset + NONCE_LENGTH, copies.output, 0, apply(Cipher.ENCRYPT_MODE, copies, length));
+            } catch (final GeneralSecurityException e) {
+                throw new IllegalStateException("cannot encrypt a datagram", e);
+            }
+            incrementCounter(copies.input);
         }
     }
 
     @Override
-    public boolean decrypt(final ByteBuffer datagram, final int length, final ByteBuffer contents) {
+    public int decrypt(
+            final ByteBuffer datagrams,
+            final int offset,
+            final int length,
+            final int count,
+            final ByteBuffer contents,
+            final int contentsOffset) {
         final Copies copies = COPIES.get();
-        datagram.get(0, copies.input, 0, length + DatagramLayout.OVERHEAD);
-        try {
-            contents.put(0, copies.output, 0, apply(Cipher.DECRYPT_MODE, copies, length + TAG_LENGTH));
-            return true;
-        } catch (final GeneralSecurityException _) {
-            return false;
+        final int datagramLength = length + DatagramLayout.OVERHEAD;
+        datagrams.get(offset, nonce);
+        for (int i = 0; i < count; i++) {
+            datagrams.get(offset + i * datagramLength, copies.input, 0, datagramLength);
+            if (!Arrays.equals(nonce, 0, NONCE_LENGTH, copies.input, 0, NONCE_LENGTH)) {
+                return i;
+            }
+            try {
+                contents.put(
+                        contentsOffset + i * length,
+                        copies.output,
+                        0,
+                        apply(Cipher.DECRYPT_MODE, copies, length + TAG_LENGTH));
+            } catch (final GeneralSecurityException _) {
+                return i;
+            }
+            incrementCounter(nonce);
+        }
+        return count;
+    }
+
+    private static void incrementCounter(final byte[] nonce) {
+        int index = DatagramLayout.COUNTER_OFFSET;
+        while (index < NONCE_LENGTH && ++nonce[index] == 0) {
+            index++;
         }
     }
 

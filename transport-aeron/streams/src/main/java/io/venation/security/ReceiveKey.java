@@ -49,24 +49,43 @@ final class ReceiveKey {
     }
 
     /**
-     * Decrypts a datagram.
+     * Decrypts adjacent datagrams of one length, as far as they are genuine and new, and have consecutive counters of one key.
      *
-     * @param datagram direct and little-endian.
-     * @param length   of the contents.
-     * @param contents direct; receives them from index 0 on.
-     * @return false if the datagram is forged, repeated or too old.
+     * @param datagrams direct and little-endian.
+     * @param length    of the contents of each datagram.
+     * @param contents  direct; receives them without gaps.
+     * @return the number of accepted datagrams; 0 if the first is forged, repeated or too old.
      */
-    boolean decrypt(final ByteBuffer datagram, final int length, final ByteBuffer contents) {
-        final long counter = datagram.getLong(DatagramLayout.COUNTER_OFFSET);
+    int decrypt(
+            final ByteBuffer datagrams,
+            final int offset,
+            final int length,
+            final int count,
+            final ByteBuffer contents,
+            final int contentsOffset) {
+        final long counter = datagrams.getLong(offset + DatagramLayout.COUNTER_OFFSET);
         final ChainKey key = key(counter >>> DatagramLayout.KEY_BITS);
-        if (key == null || !key.cipher().decrypt(datagram, length, contents)) {
-            return false;
+        if (key == null) {
+            return 0;
+        }
+        final int first = DatagramLayout.numberInKey(counter);
+        final ReplayWindow known = key == current ? currentWindow : key == previous ? previousWindow : null;
+        final int keyCount = Math.min(count, DatagramLayout.countersLeft(counter));
+        // A replayed batch must not be decrypted again for each of its datagrams.
+        final int newCount = known == null ? keyCount : known.newCount(first, keyCount);
+        final int genuineCount =
+                newCount == 0 ? 0 : key.cipher().decrypt(datagrams, offset, length, newCount, contents, contentsOffset);
+        if (genuineCount == 0) {
+            return 0;
         }
         while (current.index() < key.index()) {
             moveOn();
         }
         final ReplayWindow window = key == current ? currentWindow : previousWindow;
-        return window.add((int) counter & (1 << DatagramLayout.KEY_BITS) - 1);
+        for (int i = 0; i < genuineCount; i++) {
+            window.add(first + i);
+        }
+        return genuineCount;
     }
 
     /** Returns a key of the chain, or null if it is too old or too far ahead. */

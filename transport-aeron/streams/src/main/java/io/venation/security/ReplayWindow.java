@@ -33,6 +33,16 @@ final class ReplayWindow {
         return isNew;
     }
 
+    /** Returns how many consecutive counters {@link #add} would accept, up to a limit. Records nothing. */
+    int newCount(final int first, final int limit) {
+        for (int counter = first; counter <= highest && counter < first + limit; counter++) {
+            if (highest - counter >= LENGTH || (words[counter / Long.SIZE % words.length] & (1L << counter)) != 0) {
+                return counter - first;
+            }
+        }
+        return limit;
+    }
+
     /** Prepares the window for another key. */
     void clear() {
         Arrays.fill(words, 0);

@@ -29,16 +29,29 @@ final class SendKey {
     }
 
     /**
-     * Encrypts a datagram.
+     * Encrypts adjacent contents of one length into adjacent datagrams.
      *
-     * @param contents direct, from its position to its limit.
-     * @param datagram receives the result; direct and little-endian.
-     * @param nowNs    the time.
+     * @param contents  direct.
+     * @param datagrams direct and little-endian.
      */
-    void encrypt(final ByteBuffer contents, final ByteBuffer datagram, final long nowNs) {
-        datagram.putInt(DatagramLayout.KEY_NUMBER_OFFSET, number);
-        datagram.putLong(DatagramLayout.COUNTER_OFFSET, nextCounter(nowNs));
-        key.cipher().encrypt(contents, datagram);
+    void encrypt(
+            final ByteBuffer contents,
+            final int contentsOffset,
+            final int length,
+            final int count,
+            final ByteBuffer datagrams,
+            final int offset,
+            final long nowNs) {
+        for (int done = 0; done < count; ) {
+            final int runOffset = offset + done * (length + DatagramLayout.OVERHEAD);
+            final long first = nextCounter(nowNs);
+            final int runCount = Math.min(count - done, DatagramLayout.countersLeft(first));
+            counter = first + runCount;
+            datagrams.putInt(runOffset + DatagramLayout.KEY_NUMBER_OFFSET, number);
+            datagrams.putLong(runOffset + DatagramLayout.COUNTER_OFFSET, first);
+            key.cipher().encrypt(contents, contentsOffset + done * length, length, runCount, datagrams, runOffset);
+            done += runCount;
+        }
     }
 
     /** Returns the counter of the next datagram, and changes the key if it is time. */

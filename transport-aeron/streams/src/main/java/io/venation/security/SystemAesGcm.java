@@ -36,26 +36,45 @@ final class SystemAesGcm implements AesGcm {
     }
 
     @Override
-    public void encrypt(final ByteBuffer contents, final ByteBuffer datagram) {
-        final int length = contents.remaining();
-        final boolean isEncrypted = library.encrypt(
-                key, BufferUtil.address(contents) + contents.position(), length, address(datagram, length));
+    public void encrypt(
+            final ByteBuffer contents,
+            final int contentsOffset,
+            final int length,
+            final int count,
+            final ByteBuffer datagrams,
+            final int offset) {
+        final int encryptedCount = library.encryptRun(
+                key(),
+                address(contents, contentsOffset, length, count),
+                length,
+                count,
+                address(datagrams, offset, (long) length + DatagramLayout.OVERHEAD, count));
         Reference.reachabilityFence(this);
         Reference.reachabilityFence(contents);
-        Reference.reachabilityFence(datagram);
-        if (!isEncrypted) {
+        Reference.reachabilityFence(datagrams);
+        if (encryptedCount != count) {
             throw new IllegalStateException("cannot encrypt a datagram");
         }
     }
 
     @Override
-    public boolean decrypt(final ByteBuffer datagram, final int length, final ByteBuffer contents) {
-        Objects.checkFromIndexSize(0, length, contents.limit());
-        final boolean isGenuine = library.decrypt(key, address(datagram, length), length, BufferUtil.address(contents));
+    public int decrypt(
+            final ByteBuffer datagrams,
+            final int offset,
+            final int length,
+            final int count,
+            final ByteBuffer contents,
+            final int contentsOffset) {
+        final int genuineCount = library.decryptRun(
+                key(),
+                address(datagrams, offset, (long) length + DatagramLayout.OVERHEAD, count),
+                length,
+                count,
+                address(contents, contentsOffset, length, count));
         Reference.reachabilityFence(this);
         Reference.reachabilityFence(contents);
-        Reference.reachabilityFence(datagram);
-        return isGenuine;
+        Reference.reachabilityFence(datagrams);
+        return genuineCount;
     }
 
     @Override
@@ -64,12 +83,16 @@ final class SystemAesGcm implements AesGcm {
         cleanable.clean();
     }
 
-    /** Checks the key and the bounds for the native code. */
-    private long address(final ByteBuffer datagram, final int length) {
+    private long key() {
         if (key == 0) {
             throw new IllegalStateException("the key was freed");
         }
-        Objects.checkFromIndexSize(DatagramLayout.OVERHEAD, length, datagram.limit());
-        return BufferUtil.address(datagram);
+        return key;
+    }
+
+    /** Checks the bounds for the native code. */
+    private static long address(final ByteBuffer buffer, final int offset, final long length, final int count) {
+        Objects.checkFromIndexSize(offset, length < 0 || count < 0 ? -1 : length * count, buffer.limit());
+        return BufferUtil.address(buffer) + offset;
     }
 }

@@ -63,10 +63,35 @@ final class DatagramBatchTest {
         return ByteBuffer.wrap(bytes);
     }
 
+    /** Returns the length, or 0 if the socket is full. */
+    private int add(final ByteBuffer datagram) {
+        final int length = datagram.remaining();
+        if (batch.room(length) == 0) {
+            return 0;
+        }
+        batch.bytes().put(batch.endOffset(), datagram, 0, length);
+        batch.added(length);
+        return length;
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldHaveRoomForOneSystemCall() throws IOException {
+        assertEquals(64, batch.room(32));
+        assertEquals(1, batch.room(65_500));
+        for (int room = 44; room > 0; room--) {
+            assertEquals(room, batch.room(1_468));
+            add(next(1_468));
+        }
+        assertEquals(1, batch.room(32), "only the last datagram can be shorter");
+        receiveAll();
+        assertEquals(0, singleCount);
+    }
+
     private void addFrame() {
         for (int i = 0; i < 9; i++) {
             final int length = i < 8 ? 1_440 : 1_216;
-            assertEquals(length, batch.add(next(length)));
+            assertEquals(length, add(next(length)));
         }
     }
 
@@ -96,7 +121,7 @@ final class DatagramBatchTest {
                 length = total > 0 && random.nextInt(1 + round % 100) > 0
                         ? length
                         : lengths[random.nextInt(lengths.length)];
-                assertEquals(length, random.nextInt(80) == 0 ? batch.send(next(length)) : batch.add(next(length)));
+                assertEquals(length, random.nextInt(80) == 0 ? batch.send(next(length)) : add(next(length)));
             }
             receiveAll();
         }
@@ -121,7 +146,7 @@ final class DatagramBatchTest {
         addFrame();
         receiveAll();
         RawSocketOption.set(sender, SOL_SOCKET, SO_NO_CHECK, 1);
-        assertEquals(1_216, batch.add(next(1_216)));
+        assertEquals(1_216, add(next(1_216)));
         receiveAll();
     }
 
@@ -139,10 +164,10 @@ final class DatagramBatchTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void shouldKeepADatagramWhileTheSocketIsFull() throws IOException {
-        assertEquals(32, batch.add(next(32)));
+        assertEquals(32, add(next(32)));
         isFull = true;
         assertFalse(batch.flush());
-        assertEquals(0, batch.add(ByteBuffer.allocate(1_440)));
+        assertEquals(0, add(ByteBuffer.allocate(1_440)));
         assertEquals(0, batch.send(ByteBuffer.allocate(32)));
         isFull = false;
         addFrame();

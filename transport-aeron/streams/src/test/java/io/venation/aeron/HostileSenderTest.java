@@ -305,7 +305,7 @@ final class HostileSenderTest {
             final int frameLength = isWhole ? STRIDE : HEADER_LENGTH + random.nextInt(200);
             final int type = switch (random.nextInt(16)) {
                 case 0, 1 -> HeaderFlyweight.HDR_TYPE_PAD;
-                case 2 -> ParityLayout.TYPE;
+                case 2 -> random.nextBoolean() ? ParityLayout.TYPE : ParityLayout.SHORT_TYPE;
                 default -> HeaderFlyweight.HDR_TYPE_DATA;
             };
             hostile.header(length, type, frameLength, termOffset + length);

@@ -10,6 +10,7 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
+import io.venation.nativehash.NativeLibrary;
 import io.venation.security.DatagramCipher;
 import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramLayout;
@@ -64,11 +65,11 @@ final class JoinedDatagramsTest {
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "DEDICATED"})
     void shouldCheckEachDatagramAndLeaveNoneWaiting(final ThreadingMode mode) throws Exception {
-        assumeTrue(ReceiveCall.isSupported());
-        Turns.until(ReceiveCall::isLinked);
+        assumeTrue(NativeLibrary.isAvailable());
         System.setProperty(LineOptions.LOOPBACK_PROPERTY, "true");
         final int port = FreePort.find();
-        try (MediaDriver driver = launch(mode);
+        try (SocketWait wait = new SocketWait();
+                MediaDriver driver = launch(mode, wait);
                 Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
                 DatagramChannel sender = DatagramChannel.open()) {
             final Subscription subscription =
@@ -106,7 +107,7 @@ final class JoinedDatagramsTest {
         }
     }
 
-    private MediaDriver launch(final ThreadingMode mode) {
+    private MediaDriver launch(final ThreadingMode mode, final SocketWait wait) {
         final DatagramKeys keys = new DatagramKeys();
         SharedSecret.connect(senderKeys, peer, keys, keys.add(false), new byte[] {1});
         final ReceiveGuard guard = new ReceiveGuard(
@@ -116,7 +117,8 @@ final class JoinedDatagramsTest {
                 System::nanoTime);
         final MediaDriver.Context context = new MediaDriver.Context();
         if (mode == ThreadingMode.SHARED) {
-            context.sharedIdleStrategy(new DriverIdleStrategy(guard, new LineLoad(), context, Profile.Idle.SLEEP));
+            context.sharedIdleStrategy(new DriverIdleStrategy(
+                    guard, new LineLoad(wait::wake, System::nanoTime), wait, context, Profile.Idle.SLEEP));
         }
         return MediaDriver.launch(context.aeronDirectoryName(
                         folder.resolve("driver").toString())

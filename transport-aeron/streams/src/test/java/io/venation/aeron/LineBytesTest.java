@@ -113,7 +113,7 @@ final class LineBytesTest {
         }
         if (type == HeaderFlyweight.HDR_TYPE_DATA
                 || type == HeaderFlyweight.HDR_TYPE_PAD
-                || type == ParityLayout.TYPE) {
+                || ParityLayout.isParity(type)) {
             carriedBytes += datagram.capacity() + LineReport.PACKET_OVERHEAD;
         } else if (type == HeaderFlyweight.HDR_TYPE_SM && datagram.capacity() == LineReport.END) {
             reportedBytes = datagram.getLong(LineReport.ARRIVED_BYTES_OFFSET, ByteOrder.LITTLE_ENDIAN);

@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
+import io.venation.transfer.Turns;
 import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.IdleStrategy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -13,14 +14,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Timeout(60)
 final class LineLoadTest {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long HOUR_NS = TimeUnit.HOURS.toNanos(1);
+
+    private final CachedNanoClock clock = new CachedNanoClock();
+    private int driverWakeCount;
+    private final LineLoad load = new LineLoad(() -> driverWakeCount++, clock);
 
     /** A slow stream and a short line must keep their latency, and a fast line would overflow the socket buffer. */
     @ParameterizedTest
     @CsvSource({"400, 80, 1000", "5, 80, 200", "400, 1, 200", "400, 0, 200", "5000, 80, 200"})
     void shouldSleepLongerOnlyForMuchDataOnALongLine(final long megabits, final long roundTripMs, final long sleepUs) {
-        final LineLoad load = new LineLoad();
         final long roundTripNs = TimeUnit.MILLISECONDS.toNanos(roundTripMs);
         load.update(0, roundTripNs, SECOND_NS);
         load.update(megabits * 125_000, roundTripNs, 2 * SECOND_NS);
@@ -30,37 +36,59 @@ final class LineLoadTest {
     }
 
     @Test
-    void shouldSleepLongerOnlyWithoutFramesAndWithoutWork() {
-        final LineLoad load = new LineLoad();
+    void shouldRelyOnSignalsOnlyUnderALightLoadOfAgents() {
         load.update(0, 0, SECOND_NS);
-        load.update(2_000, 0, 2 * SECOND_NS); // heartbeats
-        assertFalse(load.updateQuiet(2 * SECOND_NS), "no agent wakes the driver");
+        assertFalse(load.isSignalled(), "no agent wakes the driver");
         final IdleStrategy agent = load.newAgentStrategy(200_000);
-        assertTrue(load.updateQuiet(2 * SECOND_NS));
+        load.update(2_000, 0, 2 * SECOND_NS);
+        assertTrue(load.isSignalled());
+        load.update(100_000_000, 0, 3 * SECOND_NS);
+        assertFalse(load.isSignalled(), "much data on sockets");
+        agent.idle(30_000);
+        load.update(100_000_000, 0, 4 * SECOND_NS);
+        assertFalse(load.isSignalled(), "many frames in shared memory");
+        load.update(100_000_000, 0, 5 * SECOND_NS);
+        assertTrue(load.isSignalled());
+        load.onChange(5 * SECOND_NS);
+        assertFalse(load.isSignalled(), "a stream opens");
+        load.update(100_000_000, 0, 6 * SECOND_NS);
+        assertTrue(load.isSignalled());
+    }
+
+    @Test
+    void shouldSleepLongerWhileThereIsNoWork() {
+        final IdleStrategy agent = load.newAgentStrategy(200_000);
+        load.update(0, 0, SECOND_NS);
+        clock.advance(1_000_000);
+        assertEquals(200_000, load.sleepNs(200_000), "the profile forbids it");
+        load.allowRest();
         assertEquals(1_000_000, load.sleepNs(200_000));
-
+        clock.advance(HOUR_NS);
+        assertEquals(LineLoad.LONGEST_SLEEP_NS, load.sleepNs(200_000));
         agent.idle(1);
-        assertEquals(200_000, load.sleepNs(200_000), "the driver has not seen the work yet");
-        assertFalse(load.updateQuiet(3 * SECOND_NS));
-        assertFalse(load.updateQuiet(3 * SECOND_NS + 4_000_000));
+        assertEquals(1, driverWakeCount);
         assertEquals(200_000, load.sleepNs(200_000));
-        assertTrue(load.updateQuiet(3 * SECOND_NS + 5_000_000));
-
-        load.update(2_000 + 50 * 12_448, 0, 4 * SECOND_NS); // a slow stream
-        assertFalse(load.updateQuiet(4 * SECOND_NS));
+        clock.advance(HOUR_NS);
+        load.onData();
+        assertEquals(200_000, load.sleepNs(200_000));
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    @Timeout(60)
-    void shouldWakeTheOtherThreadOfASlowStream(final boolean isFromDriver) throws InterruptedException {
-        final LineLoad load = new LineLoad();
-        load.update(0, SECOND_NS, SECOND_NS);
-        final IdleStrategy driver = load.newDriverStrategy(TimeUnit.HOURS.toNanos(1));
-        final IdleStrategy agent = load.newAgentStrategy(TimeUnit.HOURS.toNanos(1));
-        final Thread sleeper = Thread.ofPlatform().daemon().start((isFromDriver ? agent : driver)::idle);
-        while (!sleeper.join(Duration.ofMillis(1))) {
-            (isFromDriver ? driver : agent).idle(1);
+    @ValueSource(strings = {"driver", "agent", "change"})
+    void shouldEndASleepWithOneSignal(final String signal) throws Exception {
+        final IdleStrategy agent = load.newAgentStrategy(HOUR_NS);
+        final IdleStrategy idle = signal.equals("change") ? load.newServiceStrategy(HOUR_NS) : agent;
+        load.update(0, 0, SECOND_NS);
+        final Thread sleeper = Thread.ofPlatform().daemon().start(() -> {
+            idle.idle(); // the first call does not sleep
+            idle.idle();
+        });
+        Turns.until(() -> sleeper.getState() == Thread.State.TIMED_WAITING);
+        switch (signal) {
+            case "driver" -> load.wakeAgents();
+            case "agent" -> agent.idle(1);
+            default -> load.onChange(SECOND_NS);
         }
+        Turns.until(() -> !sleeper.isAlive());
     }
 }

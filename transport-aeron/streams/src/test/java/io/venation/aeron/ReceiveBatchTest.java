@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.management.ThreadMXBean;
-import io.venation.transfer.Turns;
+import io.venation.nativehash.NativeLibrary;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -35,14 +35,13 @@ final class ReceiveBatchTest {
 
     private final Random random = new Random(SEED);
     private final List<DatagramChannel> channels = new ArrayList<>();
-    private final ByteBuffer received = ByteBuffer.allocateDirect(65_504);
+    private final ByteBuffer received = ByteBuffer.allocateDirect(65_507);
     private DatagramChannel receiver;
     private ReceiveBatch batch;
 
     @BeforeEach
     void link() throws Exception {
-        assumeTrue(ReceiveCall.isSupported());
-        Turns.until(ReceiveCall::isLinked);
+        assumeTrue(NativeLibrary.isAvailable());
         listen(StandardProtocolFamily.INET, "127.0.0.1");
     }
 
@@ -71,12 +70,31 @@ final class ReceiveBatchTest {
     }
 
     private InetSocketAddress receive() {
-        InetSocketAddress source;
-        do {
-            source = batch.receive(received);
-        } while (source == null && !Thread.currentThread().isInterrupted());
-        received.flip();
+        while (!batch.hasWaiting() && !Thread.currentThread().isInterrupted()) {
+            batch.fill();
+        }
+        received.clear().put(0, batch.bytes(), batch.offset(), batch.length()).limit(batch.length());
+        final InetSocketAddress source = batch.source();
+        batch.remove(1);
         return source;
+    }
+
+    @Test
+    void shouldReturnTheRunsOfSeveralSendersAfterOneCall() throws Exception {
+        final List<DatagramChannel> senders = List.of(connect(), connect());
+        for (int i = 0; i <= ReceiveBatch.SLOT_COUNT; i++) {
+            send(senders.get(i % 2), 3 * 100 + 1 + i, 100);
+        }
+        batch.fill(); // loopback delivers within the call that sends
+        for (int i = 0; i < ReceiveBatch.SLOT_COUNT; i++) {
+            assertEquals(senders.get(i % 2).getLocalAddress(), batch.source());
+            assertEquals(List.of(3, 100), List.of(batch.count(), batch.length()));
+            batch.remove(3);
+            assertEquals(List.of(1, 1 + i), List.of(batch.count(), batch.length()));
+            batch.remove(1);
+        }
+        assertFalse(batch.hasWaiting());
+        assertEquals(senders.getFirst().getLocalAddress(), batch.fill());
     }
 
     @ParameterizedTest
@@ -98,12 +116,12 @@ final class ReceiveBatchTest {
                 assertEquals(sender.getLocalAddress(), receive());
                 assertEquals(sent.slice(offset, Math.min(segmentLength, length - offset)), received, "seed=" + SEED);
             }
-            assertNull(batch.receive(received));
+            assertNull(batch.fill());
         }
     }
 
     @Test
-    void shouldReturnAnEmptyDatagramAndCutOneThatIsTooLong() throws Exception {
+    void shouldReturnAnEmptyDatagramAndTheLongestOne() throws Exception {
         final DatagramChannel sender = connect();
         receiver.send(ByteBuffer.allocate(0), receiver.getLocalAddress()); // a connected channel would send nothing
         final ByteBuffer sent = send(sender, 65_507, 0);
@@ -120,7 +138,7 @@ final class ReceiveBatchTest {
         receiver.close();
         listen(StandardProtocolFamily.INET, "127.0.0.1");
         send(connect(), 1, 0);
-        assertNull(closed.receive(received));
+        assertNull(closed.fill());
     }
 
     @Test

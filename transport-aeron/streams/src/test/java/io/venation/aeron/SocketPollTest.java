@@ -11,6 +11,7 @@ import io.aeron.driver.ThreadingMode;
 import io.venation.security.DatagramKeys;
 import io.venation.transfer.Turns;
 import io.venation.tuning.Profile;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -38,10 +39,15 @@ final class SocketPollTest {
     private final ReceiveGuard guard = new ReceiveGuard(
             new ReceiveMemory(ReceiveLimits.ofProperties(), 0, clock), new DatagramKeys(), null, clock);
     private final MediaDriver.Context context = new MediaDriver.Context();
-    private final IdleStrategy idle = new DriverIdleStrategy(guard, new LineLoad(), context, Profile.Idle.BACKOFF);
+    private final SocketWait wait = new SocketWait();
+    private final IdleStrategy idle =
+            new DriverIdleStrategy(guard, new LineLoad(wait::wake, clock), wait, context, Profile.Idle.BACKOFF);
+
+    SocketPollTest() throws IOException {}
 
     @AfterEach
     void clear() {
+        wait.close();
         System.clearProperty(LineOptions.LOOPBACK_PROPERTY);
     }
 

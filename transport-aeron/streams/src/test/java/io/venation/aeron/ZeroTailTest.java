@@ -24,7 +24,7 @@ final class ZeroTailTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {DataHeaderFlyweight.HDR_TYPE_DATA, ParityLayout.TYPE})
+    @ValueSource(ints = {DataHeaderFlyweight.HDR_TYPE_DATA, ParityLayout.TYPE, ParityLayout.SHORT_TYPE})
     void shouldRestoreEachDatagram(final int type) {
         final Random random = new Random(SEED);
         for (int i = 0; i < 10_000; i++) {

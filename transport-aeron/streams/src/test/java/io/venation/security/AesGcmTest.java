@@ -2,7 +2,6 @@ package io.venation.security;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +11,7 @@ import io.venation.nativehash.NativeLibrary;
 import io.venation.nativehash.SystemCipher;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -81,7 +81,7 @@ final class AesGcmTest {
             final String context = "seed=" + SEED + " length=" + length;
             final byte[] plain = bytes(length + DatagramLayout.OVERHEAD + GUARD_LENGTH);
             final ByteBuffer datagram = direct(plain).put(12, new byte[length]);
-            sender.encrypt(direct(plain).position(12).limit(12 + length), datagram);
+            sender.encrypt(direct(plain), 12, length, 1, datagram, 0);
             final byte[] encrypted = expected(plain, length);
             assertArrayEquals(encrypted, array(datagram), context);
 
@@ -90,10 +90,10 @@ final class AesGcmTest {
             final byte[] received = new byte[length + GUARD_LENGTH];
             Arrays.fill(received, length, received.length, (byte) 1);
             final ByteBuffer contents = direct(received);
-            assertFalse(receiver.decrypt(direct(forged), length, contents), context);
+            assertEquals(0, receiver.decrypt(direct(forged), 0, length, 1, contents, 0), context);
             assertArrayEquals(received, array(contents), context);
 
-            assertTrue(receiver.decrypt(datagram, length, contents), context);
+            assertEquals(1, receiver.decrypt(datagram, 0, length, 1, contents, 0), context);
             System.arraycopy(plain, 12, received, 0, length);
             assertArrayEquals(received, array(contents), context);
         }
@@ -106,16 +106,64 @@ final class AesGcmTest {
         final ByteBuffer datagram = ByteBuffer.allocateDirect(100);
         final int tooLong = 100 - DatagramLayout.OVERHEAD + 1;
         final ByteBuffer contents = ByteBuffer.allocateDirect(tooLong);
-        assertThrows(IndexOutOfBoundsException.class, () -> cipher.encrypt(contents, datagram));
-        for (final int length : new int[] {-1, tooLong, Integer.MAX_VALUE}) {
-            assertThrows(IndexOutOfBoundsException.class, () -> cipher.decrypt(datagram, length, contents));
+        final int[][] offsetLengthCount = {
+            {0, tooLong, 1},
+            {0, -1, 1},
+            {0, Integer.MAX_VALUE, 1},
+            {0, 23, 2},
+            {-1, 1, 1},
+            {72, 1, 1},
+            {0, 1, -1},
+            {0, -29, -1}
+        };
+        for (final int[] run : offsetLengthCount) {
+            assertThrows(
+                    IndexOutOfBoundsException.class,
+                    () -> cipher.encrypt(contents, 0, run[1], run[2], datagram, run[0]));
+            assertThrows(
+                    IndexOutOfBoundsException.class,
+                    () -> cipher.decrypt(datagram, run[0], run[1], run[2], contents, 0));
         }
-        assertThrows(IndexOutOfBoundsException.class, () -> cipher.decrypt(datagram, 2, contents.limit(1)));
-        assertThrows(IllegalArgumentException.class, () -> cipher.encrypt(contents, ByteBuffer.allocate(100)));
-        assertThrows(IllegalArgumentException.class, () -> cipher.encrypt(ByteBuffer.allocate(1), datagram));
-        assertThrows(IllegalArgumentException.class, () -> cipher.decrypt(datagram, 1, ByteBuffer.allocate(1)));
+        assertThrows(IndexOutOfBoundsException.class, () -> cipher.decrypt(datagram, 0, 1, 2, contents.limit(1), 0));
+        assertThrows(IndexOutOfBoundsException.class, () -> cipher.decrypt(datagram, 0, 1, 1, contents, 1));
+        assertThrows(
+                IllegalArgumentException.class, () -> cipher.encrypt(contents, 0, 1, 1, ByteBuffer.allocate(100), 0));
+        assertThrows(
+                IllegalArgumentException.class, () -> cipher.encrypt(ByteBuffer.allocate(1), 0, 1, 1, datagram, 0));
+        assertThrows(
+                IllegalArgumentException.class, () -> cipher.decrypt(datagram, 0, 1, 1, ByteBuffer.allocate(1), 0));
         cipher.free();
-        assertThrows(IllegalStateException.class, () -> cipher.decrypt(datagram, 1, contents));
+        assertThrows(IllegalStateException.class, () -> cipher.decrypt(datagram, 0, 1, 1, contents, 0));
+    }
+
+    /** The counter carries into its third byte within the run. */
+    @ParameterizedTest
+    @NullSource
+    @EnumSource
+    void shouldEncryptARunAsSingleDatagrams(final SystemCipher library) throws Exception {
+        final int length = 100;
+        final int stride = length + DatagramLayout.OVERHEAD;
+        final int count = 5;
+        final long counter = 0xfffe;
+        final AesGcm cipher = cipher(library);
+        final byte[] plain = bytes(count * length);
+        final ByteBuffer run = DatagramCipher.newBuffer().putInt(3, 7).putLong(3 + 4, counter);
+        cipher.encrypt(direct(plain), 0, length, count, run, 3);
+        for (int i = 0; i < count; i++) {
+            final ByteBuffer single = ByteBuffer.allocate(stride).order(ByteOrder.LITTLE_ENDIAN);
+            single.putInt(7).putLong(counter + i).put(plain, i * length, length);
+            assertArrayEquals(expected(single.array(), length), array(run.slice(3 + i * stride, stride)));
+        }
+        final ByteBuffer contents = ByteBuffer.allocateDirect(plain.length);
+        assertEquals(count, cipher.decrypt(run, 3, length, count, contents, 0));
+        assertArrayEquals(plain, array(contents));
+
+        run.put(3 + 3 * stride, run, 3 + 4 * stride, stride); // genuine, but not the next one
+        assertEquals(3, cipher.decrypt(run, 3, length, count, contents, 0));
+        run.put(3 + stride + 20, (byte) ~run.get(3 + stride + 20));
+        final ByteBuffer cut = ByteBuffer.allocateDirect(plain.length);
+        assertEquals(1, cipher.decrypt(run, 3, length, count, cut, 0));
+        assertArrayEquals(Arrays.copyOf(Arrays.copyOf(plain, length), plain.length), array(cut));
     }
 
     @ParameterizedTest

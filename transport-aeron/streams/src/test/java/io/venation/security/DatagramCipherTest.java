@@ -2,7 +2,6 @@ package io.venation.security;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -253,14 +252,34 @@ final class DatagramCipherTest {
         for (int i = 1; i < 1 << 23; i++) {
             key.nextCounter(nowNs);
         }
-        key.encrypt(buffer.limit(0), datagram, nowNs);
+        key.encrypt(buffer, 0, 0, 3, datagram, 0, nowNs);
+        for (int i = 0; i < 3; i++) {
+            assertEquals((1L << 23) - 1 + i, datagram.getLong(i * DatagramLayout.OVERHEAD + 4));
+        }
+        assertEquals((1L << 23) + 2, key.nextCounter(nowNs));
         final ReceiveKey receiver = new ReceiveKey(client, false, new byte[32]);
-        assertTrue(receiver.decrypt(datagram, 0, buffer));
-        assertEquals((1L << 23) - 1, datagram.getLong(4));
-        key.encrypt(buffer.limit(0), datagram, nowNs);
-        assertEquals(1L << 23, datagram.getLong(4));
-        assertTrue(receiver.decrypt(datagram, 0, buffer));
-        assertFalse(receiver.decrypt(datagram, 0, buffer));
+        assertEquals(1, receiver.decrypt(datagram, 0, 0, 3, buffer, 0), "a run ends with its key");
+        assertEquals(2, receiver.decrypt(datagram, DatagramLayout.OVERHEAD, 0, 2, buffer, 0));
+        assertEquals(0, receiver.decrypt(datagram, DatagramLayout.OVERHEAD, 0, 2, buffer, 0));
+        assertEquals(0, receiver.decrypt(datagram, 0, 0, 1, buffer, 0));
+    }
+
+    @Test
+    void shouldAcceptEachDatagramOfARunOnce() {
+        final int stride = 40 + DatagramLayout.OVERHEAD;
+        final ByteBuffer run = DatagramCipher.newBuffer();
+        assertTrue(clientSender.encryptRun(buffer, 0, 40, 6, run, 0, server));
+        assertEquals(1, serverReceiver.decryptRun(run, 3 * stride, stride, 1, buffer, 0));
+        assertEquals(3, serverReceiver.decryptRun(run, 0, stride, 6, buffer, 0));
+        assertEquals(0, serverReceiver.decryptRun(run, 3 * stride, stride, 3, buffer, 0));
+        assertEquals(2, serverReceiver.decryptRun(run, 4 * stride, stride, 2, buffer, 0));
+        for (int i = 0; i < 6; i++) {
+            assertEquals(0, serverReceiver.decryptRun(run, i * stride, stride, 6 - i, buffer, 0));
+        }
+        assertEquals(7, refusals.get());
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> clientSender.encryptRun(buffer, 0, 40, 1, ByteBuffer.allocateDirect(stride), 0, server));
     }
 
     @Test

@@ -26,12 +26,15 @@ public final class LineOption {
             names = "--parity",
             paramLabel = "N",
             description = "Send one more datagram for N datagrams, 1 to 64, so that the receiver can rebuild a lost one"
-                    + " without a round trip (default: none).")
-    void parity(final int value) {
+                    + " without a round trip. auto chooses N from the measured loss (default: none).")
+    void parity(final String value) {
         try {
-            parity = new LineOptions(LineOptions.NO_LIMIT, value).parity();
+            // As a short, no number can be the value of auto.
+            final int count = value.equalsIgnoreCase("auto") ? LineOptions.PARITY_AUTO : Short.parseShort(value);
+            parity = new LineOptions(LineOptions.NO_LIMIT, count).parity();
         } catch (final IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), "--parity=" + value + ": must be from 0 to 64", e);
+            throw new ParameterException(
+                    spec.commandLine(), "--parity=" + value + ": must be from 0 to 64, or auto", e);
         }
     }
 

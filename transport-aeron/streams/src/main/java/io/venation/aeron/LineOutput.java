@@ -1,0 +1,175 @@
+package io.venation.aeron;
+
+import io.aeron.logbuffer.FrameDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
+import io.venation.security.DatagramCipher;
+import io.venation.security.DatagramLayout;
+import java.nio.ByteBuffer;
+import org.agrona.BitUtil;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Turns the frames of paced streams into the datagrams of one socket. It divides them by the MTU, adds parity, omits zeros, and encrypts
+ * them from the term buffer straight into the {@link DatagramBatch}. Adjacent datagrams of one length take one call of the cipher.
+ *
+ * <p>One thread: the driver's sender. Allocates nothing.
+ */
+final class LineOutput {
+    private static final int HEADER_LENGTH = DataHeaderFlyweight.HEADER_LENGTH;
+
+    private final DatagramBatch batch;
+    /** Null if the socket is not encrypted. */
+    private final DatagramCipher cipher;
+
+    private final int overhead;
+    private final UnsafeBuffer term = new UnsafeBuffer(0, 0);
+    private final UnsafeBuffer datagram = new UnsafeBuffer(0, 0);
+
+    /** The stream that has added the last datagram to {@link #batch}. */
+    private PacedFlow batchFlow;
+    /** Bytes of the term that the last measured datagram fills. Padding is sent as a header only. */
+    private int spanLength;
+
+    LineOutput(final DatagramBatch batch, final DatagramCipher cipher) {
+        this.batch = batch;
+        this.cipher = cipher;
+        overhead = cipher == null ? 0 : DatagramLayout.OVERHEAD;
+    }
+
+    /** Sends the waiting datagrams, and then one that is encrypted already. Returns its length, or 0 if the socket is full. */
+    int send(final ByteBuffer message) {
+        return batch.send(message);
+    }
+
+    /** Sends the batch if this stream has added its last datagram. */
+    void flush(final PacedFlow flow) {
+        if (flow.equals(batchFlow) && batch.flush()) {
+            batchFlow = null;
+        }
+    }
+
+    /**
+     * Adds the next frames of a stream.
+     *
+     * @param frames a term buffer, with whole frames between its position and its limit.
+     * @return false if the socket is full. Aeron then passes the same frames again, and this method skips those that it has added.
+     */
+    boolean addNew(final ByteBuffer frames, final PacedFlow flow) {
+        term.wrap(frames);
+        final int end = frames.limit();
+        final long termPosition = flow.position(DataHeaderFlyweight.termId(term, frames.position()), 0);
+        int offset = Math.clamp(flow.addedPosition() - termPosition, frames.position(), end);
+        while (offset < end) {
+            final int length = measure(offset, end, flow.mtu());
+            if (length == 0) {
+                return true; // a client has overwritten its frames
+            }
+            datagram.wrap(frames, offset, length);
+            final int trimmedLength = ZeroTail.trimmedLength(datagram, length);
+            final int room = batch.room(trimmedLength + overhead);
+            if (room == 0) {
+                return false;
+            }
+            final ParityEncoder parity = length <= ParityLayout.DATAGRAM_LIMIT ? flow.parity() : null;
+            final int count = trimmedLength == spanLength
+                    ? equalCount(offset, end, length, parity == null ? room : Math.min(room, parity.room()))
+                    : 1;
+            add(frames, offset, trimmedLength, count, flow);
+            flow.onAdded(termPosition + offset, spanLength, count, length - trimmedLength);
+            if (parity != null) {
+                for (int i = 0; i < count; i++) {
+                    parity.add(term, offset + i * length, length, spanLength);
+                }
+                if (parity.room() <= 0) {
+                    addParity(flow);
+                }
+            }
+            offset += count * length;
+        }
+        return true;
+    }
+
+    /**
+     * Adds one datagram of frames that were sent before.
+     *
+     * @return the bytes of the term that they fill; 0 if the request began inside a frame; or {@link PacedSendEndpoint#BLOCKED}.
+     */
+    int addRepair(final ByteBuffer frames, final PacedFlow flow) {
+        term.wrap(frames);
+        if (measure(frames.position(), frames.limit(), flow.mtu()) != frames.remaining()) {
+            return 0;
+        }
+        return addTrimmed(frames, flow) ? spanLength : PacedSendEndpoint.BLOCKED;
+    }
+
+    /** Adds the parity of the datagrams since the last one. It is dropped if the socket is full. */
+    void addParity(final PacedFlow flow) {
+        final ByteBuffer parity = flow.parity().finish(flow.acceptsShortParity());
+        // The system refuses a whole batch if it would have to fragment a datagram, but not a single datagram.
+        final boolean needsOwnCall = parity.remaining() > flow.mtu();
+        if ((!needsOwnCall || batch.flush()) && addTrimmed(parity, flow) && needsOwnCall) {
+            batch.flush();
+        }
+    }
+
+    private boolean addTrimmed(final ByteBuffer message, final PacedFlow flow) {
+        datagram.wrap(message, message.position(), message.remaining());
+        final int length = ZeroTail.trimmedLength(datagram, message.remaining());
+        if (batch.room(length + overhead) == 0) {
+            return false;
+        }
+        add(message, message.position(), length, 1, flow);
+        return true;
+    }
+
+    /** Adds adjacent datagrams, for which the batch has room. Without keys, they are lost. */
+    private void add(final ByteBuffer from, final int offset, final int length, final int count, final PacedFlow flow) {
+        if (cipher == null) {
+            batch.bytes().put(batch.endOffset(), from, offset, count * length);
+        }
+        if (cipher == null
+                || cipher.encryptRun(from, offset, length, count, batch.bytes(), batch.endOffset(), flow.peer())) {
+            batch.added(count * (length + overhead));
+        }
+        batchFlow = flow;
+        flow.onSent(length, count);
+    }
+
+    /** Returns the length of the frames from an offset on that fit one datagram, and sets {@link #spanLength}. */
+    private int measure(final int offset, final int end, final int mtu) {
+        final int limit = Math.min(mtu, end - offset);
+        int length = 0;
+        spanLength = 0;
+        while (length == spanLength && limit - length >= HEADER_LENGTH) {
+            final int frameLength = alignedLength(offset + length);
+            final int type = FrameDescriptor.frameType(term, offset + length);
+            final int sentLength = type == HeaderFlyweight.HDR_TYPE_PAD ? HEADER_LENGTH : frameLength;
+            if (frameLength <= 0 || sentLength > limit - length || type > HeaderFlyweight.HDR_TYPE_DATA) {
+                break;
+            }
+            length += sentLength;
+            spanLength += frameLength;
+        }
+        return length;
+    }
+
+    /** Counts a datagram and the frames after it that have the same length and need no trimming, up to a limit. */
+    private int equalCount(final int offset, final int end, final int length, final int limit) {
+        int count = 1;
+        for (int next = offset + length;
+                count < limit
+                        && next <= end - length
+                        && alignedLength(next) == length
+                        && !FrameDescriptor.isPaddingFrame(term, next)
+                        && term.getLong(next + length - Long.BYTES) != 0;
+                next += length) {
+            count++;
+        }
+        return count;
+    }
+
+    private int alignedLength(final int offset) {
+        return BitUtil.align(DataHeaderFlyweight.fragmentLength(term, offset), FrameDescriptor.FRAME_ALIGNMENT);
+    }
+}
