@@ -5,6 +5,7 @@ import io.venation.codec.journal.PeerEntryEncoder;
 import io.venation.codec.journal.SegmentHeaderEncoder;
 import io.venation.frame.OffHeap;
 import io.venation.journal.internal.FrameEntry;
+import io.venation.nativehash.internal.Futex;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.store.StoreException;
@@ -25,6 +26,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Shows the positions of a journal to other processes, in the mapped file {@value #NAME}. The file has its full length
@@ -40,6 +42,8 @@ import java.util.List;
  *
  * <p>The writer of the journal sets the positions and the times. The process that connects to other sites sets the
  * entries of the peers. Any thread may read.
+ *
+ * <p>A thread of any process can sleep until a position changes. It waits on a futex: the lower half of that position.
  */
 public final class JournalControl implements AutoCloseable {
     /** Name of the file. */
@@ -86,6 +90,12 @@ public final class JournalControl implements AutoCloseable {
 
     /** Value of a field that is true. Most of its bits decide, because a disk can change one. */
     private static final long ALL_BITS = -1;
+
+    /** All sites wake the threads that wait for the position of the first one. */
+    private static final int SITES_WORD_OFFSET = PEERS_OFFSET + PeerEntryEncoder.durableEncodingOffset();
+
+    /** Without a futex, a thread sleeps for this part of its timeout. */
+    private static final int POLL_DIVISOR = 16;
 
     private static final int READ_ATTEMPTS = 1_000;
 
@@ -487,10 +497,56 @@ public final class JournalControl implements AutoCloseable {
 
     void written(final long sequence, final byte[] head) {
         position(WRITTEN_OFFSET, sequence, head);
+        if (isCopy()) {
+            Futex.wake(memory.address() + WRITTEN_OFFSET + SECOND_OFFSET);
+        }
     }
 
     void durable(final long sequence, final byte[] head) {
         position(DURABLE_OFFSET, sequence, head);
+        Futex.wake(durableWordAddress());
+    }
+
+    long durableWordAddress() {
+        return memory.address() + DURABLE_OFFSET + SECOND_OFFSET;
+    }
+
+    int durableWord() {
+        return (int) get(DURABLE_OFFSET + SECOND_OFFSET);
+    }
+
+    /**
+     * Sleeps until {@link #readable()} changes. It can return early, but not because of an interrupt.
+     *
+     * @param sequence  the method returns at once if this frame is readable.
+     * @param timeoutNs longest sleep. A writer of release 0.1.0 ends no sleep.
+     */
+    public void awaitReadable(final long sequence, final long timeoutNs) {
+        final int offset = (isCopy() ? WRITTEN_OFFSET : DURABLE_OFFSET) + SECOND_OFFSET;
+        final long word = get(offset);
+        if (readable() <= sequence) {
+            await(offset, word, timeoutNs);
+        }
+    }
+
+    /**
+     * Sleeps until the durable position of a site changes. It can return early, but not because of an interrupt.
+     *
+     * @param count     as for {@link #replicated}.
+     * @param sequence  the method returns at once if this frame is durable at so many sites.
+     * @param timeoutNs longest sleep. With several sites, it can miss a change at its very start. A source of release 0.1.0 ends no sleep.
+     */
+    public void awaitReplicated(final int count, final long sequence, final long timeoutNs) {
+        final long word = get(SITES_WORD_OFFSET);
+        if (replicated(count) <= sequence) {
+            await(SITES_WORD_OFFSET, word, timeoutNs);
+        }
+    }
+
+    private void await(final int offset, final long word, final long timeoutNs) {
+        if (!Futex.await(memory.address() + offset, (int) word, timeoutNs)) {
+            LockSupport.parkNanos(timeoutNs / POLL_DIVISOR);
+        }
     }
 
     private void position(final int offset, final long sequence, final byte[] head) {
@@ -593,7 +649,9 @@ public final class JournalControl implements AutoCloseable {
     }
 
     private PeerStatus entry(final int index) {
-        return new PeerStatus(memory.asSlice(PEERS_OFFSET + (long) index * PEER_LENGTH, PEER_LENGTH));
+        return new PeerStatus(
+                memory.asSlice(PEERS_OFFSET + (long) index * PEER_LENGTH, PEER_LENGTH),
+                memory.address() + SITES_WORD_OFFSET);
     }
 
     /**

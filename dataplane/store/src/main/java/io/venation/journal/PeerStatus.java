@@ -2,6 +2,7 @@ package io.venation.journal;
 
 import io.venation.codec.journal.PeerEntryEncoder;
 import io.venation.frame.PrintableText;
+import io.venation.nativehash.internal.Futex;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
@@ -30,8 +31,11 @@ public final class PeerStatus {
     private static final VarHandle LONG = ValueLayout.JAVA_LONG.varHandle();
 
     private final MemorySegment memory;
+    /** Address of the futex for {@link JournalControl#awaitReplicated}. */
+    private final long sitesWord;
 
-    PeerStatus(final MemorySegment memory) {
+    PeerStatus(final MemorySegment memory, final long sitesWord) {
+        this.sitesWord = sitesWord;
         this.memory = memory;
     }
 
@@ -95,7 +99,10 @@ public final class PeerStatus {
     public void durable(final long sequence, final long nowMs) {
         set(PeerEntryEncoder.heardMsEncodingOffset(), nowMs);
         set(PeerEntryEncoder.heardNsEncodingOffset(), CLOCK.nanoTime());
-        set(PeerEntryEncoder.durableEncodingOffset(), sequence);
+        if (sequence != durable()) {
+            set(PeerEntryEncoder.durableEncodingOffset(), sequence);
+            Futex.wake(sitesWord);
+        }
     }
 
     /** Returns when the peer was last heard, in ms since 1970; 0 if never. */

@@ -37,7 +37,7 @@ abstract class LinkSession<L extends Lane> implements SessionHandler {
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** Idle lanes that one turn asks for news. Each of them reads another page of memory. */
-    private static final int SCAN_COUNT = 32;
+    static final int SCAN_COUNT = 32;
 
     final SessionContext context;
     /** Contains an ended lane until the peer is told. */

@@ -3,6 +3,7 @@ package io.venation.link;
 import io.aeron.Publication;
 import io.venation.aeron.LineStatus;
 import io.venation.journal.JournalControl;
+import io.venation.journal.JournalWatch;
 import io.venation.journal.Retention;
 import io.venation.session.Protocol;
 import io.venation.session.SessionContext;
@@ -14,8 +15,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Gatherers;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentTerminationException;
@@ -24,7 +27,7 @@ import org.agrona.concurrent.AgentTerminationException;
  * Sends journals to up to {@value JournalControl#PEER_LIMIT} sinks, at one port. The writer of a journal can be another process. If that
  * process has ended and has left frames that are not durable, the source recovers them.
  *
- * <p>One thread drives {@link #doWork()}.
+ * <p>One thread drives {@link #doWork()}. If it is parked, another thread of the source wakes it when a journal has new durable frames.
  */
 public final class LinkSource implements Agent, AutoCloseable {
     private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
@@ -52,6 +55,14 @@ public final class LinkSource implements Agent, AutoCloseable {
     private final Signers signers;
     private final SinkCounters counters;
     private final SessionServer server;
+    private final List<WatchThread> watches = new ArrayList<>();
+    /** The last thread that has called {@link #doWork()}. */
+    private volatile Thread agentThread;
+
+    private volatile boolean hasNews;
+    /** Turns until the sessions have asked all their lanes for the last news. */
+    private int scanTurns;
+
     private long checkedNs;
     private int checkIndex;
     private int lostCount;
@@ -99,6 +110,10 @@ public final class LinkSource implements Agent, AutoCloseable {
             for (final Options stream : options) {
                 streams.add(new SourceStream(context, stream, signers, options.size() == 1));
             }
+            streams.stream()
+                    .map(stream -> stream.control)
+                    .gather(Gatherers.windowFixed(JournalWatch.JOURNAL_LIMIT))
+                    .forEach(journals -> watches.add(new WatchThread(journals, this::onNews)));
             server = new SessionServer(
                     context,
                     protocol,
@@ -137,7 +152,7 @@ public final class LinkSource implements Agent, AutoCloseable {
     @Override
     public int doWork() throws IOException {
         final long nowNs = context.clock().nanoTime();
-        final int work = server.doWork() + signers.doWork(nowNs);
+        final int work = takeNews() + server.doWork() + signers.doWork(nowNs);
         if (nowNs - checkedNs >= CHECK_NS) {
             checkedNs = nowNs;
             checkIndex = checkIndex + IDLE_CHECK_COUNT < streams.size() ? checkIndex + IDLE_CHECK_COUNT : 0;
@@ -151,6 +166,24 @@ public final class LinkSource implements Agent, AutoCloseable {
             counters.update(streams);
         }
         return work;
+    }
+
+    private void onNews() {
+        hasNews = true;
+        LockSupport.unpark(agentThread);
+    }
+
+    /** Returns 1 if the thread must take another turn. */
+    private int takeNews() {
+        if (!Thread.currentThread().equals(agentThread)) {
+            agentThread = Thread.currentThread();
+        }
+        if (hasNews) {
+            hasNews = false;
+            scanTurns = Math.ceilDiv(streams.size(), LinkSession.SCAN_COUNT);
+        }
+        scanTurns = Math.max(0, scanTurns - 1);
+        return Math.min(scanTurns, 1);
     }
 
     private void check(final SourceStream stream, final long nowNs) {
@@ -177,6 +210,7 @@ public final class LinkSource implements Agent, AutoCloseable {
     /** Ends all sessions. */
     @Override
     public void close() {
+        CloseHelper.quietCloseAll(watches);
         CloseHelper.quietCloseAll(counters, server, signers);
         CloseHelper.quietCloseAll(streams);
     }

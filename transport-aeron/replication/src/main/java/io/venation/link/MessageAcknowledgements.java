@@ -2,13 +2,12 @@ package io.venation.link;
 
 import io.venation.journal.JournalControl;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** Keeps the {@link MessageMarks} of a writer up to date with its journal, and lets threads wait for them. Any thread. */
 final class MessageAcknowledgements {
-    private static final long SHORTEST_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(20);
+    private static final long SHORTEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(10);
-    /** Polling prolongs a wait by at most a sixteenth. */
+    /** The source ends a pause. If it cannot do that, the pause prolongs a long wait by at most a sixteenth. */
     private static final int PAUSE_DIVISOR = 16;
 
     private final JournalControl control;
@@ -46,9 +45,12 @@ final class MessageAcknowledgements {
 
     boolean await(final long ticket, final long timeoutNs) throws InterruptedException {
         final long startNs = System.nanoTime();
-        if (acknowledgement instanceof Acknowledgement.Replicated) { // the source can be another process
-            for (long waitedNs = 0; isAwaited(ticket) && waitedNs < timeoutNs; waitedNs = System.nanoTime() - startNs) {
-                LockSupport.parkNanos(Math.clamp(waitedNs / PAUSE_DIVISOR, SHORTEST_PAUSE_NS, LONGEST_PAUSE_NS));
+        if (acknowledgement instanceof Acknowledgement.Replicated sites) { // the source can be another process
+            for (long waitedNs = 0; waitedNs < timeoutNs; waitedNs = System.nanoTime() - startNs) {
+                final long pauseNs = Math.clamp(waitedNs / PAUSE_DIVISOR, SHORTEST_PAUSE_NS, LONGEST_PAUSE_NS);
+                if (!pause(sites, ticket, Math.min(pauseNs, timeoutNs - waitedNs))) {
+                    break;
+                }
                 if (Thread.interrupted()) {
                     throw new InterruptedException();
                 }
@@ -63,6 +65,23 @@ final class MessageAcknowledgements {
             }
         }
         return includes(ticket);
+    }
+
+    /** Sleeps until the sites have more frames. Returns false instead if the wait is over. */
+    private boolean pause(final Acknowledgement.Replicated sites, final long ticket, final long pauseNs) {
+        try {
+            final long replicated = control.replicated(sites.siteCount());
+            if (!isAwaited(ticket)) {
+                return false;
+            }
+            control.awaitReplicated(sites.siteCount(), replicated, pauseNs);
+            return true;
+        } catch (final IllegalStateException e) { // another thread has closed the writer, and unmapped the file
+            if (isClosed) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     private boolean isAwaited(final long ticket) {

@@ -8,7 +8,8 @@ import org.agrona.ErrorHandler;
  * Runs {@link MessageSender#doWork} for the senders that are scheduled. It uses no processor time while they are idle.
  *
  * <p>Right after work, the thread takes a few of the system's shortest sleeps, and is not woken. If each message of a burst woke it,
- * it could take the core of the offering thread for each message, and frames would not fill.
+ * it could take the core of the offering thread for each message, and frames would not fill. After a single batch it takes only
+ * one, because the next stages of a lone message need the processor.
  */
 public final class SendingThread implements AutoCloseable {
     private static final int NAP_COUNT = 8;
@@ -52,15 +53,19 @@ public final class SendingThread implements AutoCloseable {
     }
 
     private void run() {
-        int napCount = NAP_COUNT;
+        int napsLeft = 0;
+        boolean hasWorked = false;
         while (!isClosed) {
             if (doWork() > 0) {
-                napCount = 0;
-            } else if (napCount < NAP_COUNT) {
-                napCount++;
+                napsLeft = hasWorked ? NAP_COUNT : 1;
+                hasWorked = true;
+            } else if (napsLeft > 0) {
+                napsLeft--;
                 LockSupport.parkNanos(1);
-            } else if (!sleep()) {
-                napCount = 0;
+            } else if (sleep()) {
+                hasWorked = false;
+            } else {
+                napsLeft = NAP_COUNT;
             }
         }
     }

@@ -35,8 +35,8 @@ import picocli.CommandLine.Parameters;
             "  venation link read /srv/copy --follow --consumer billing"
         })
 public final class LinkReadCommand extends StorageCommand {
-    private static final long SHORTEST_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(50);
-    private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** A new frame ends the pause between two reads. */
+    private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(16);
 
     @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the journal.")
     private Path directory;
@@ -147,19 +147,21 @@ public final class LinkReadCommand extends StorageCommand {
     private void copy(final StreamReading reading, final JournalControl control, final ReadProgress progress)
             throws IOException {
         final long endFrame = control.readable();
-        long pauseNs = SHORTEST_PAUSE_NS;
         while ((follows || reading.nextFrame() < endFrame) && !Signals.isRequested()) {
+            final long readable = control.readable();
             final int count = progress.printNext();
             if (count < 0) {
                 progress.commit();
                 throw failure(reading, count);
             }
-            pauseNs = count > 0 ? SHORTEST_PAUSE_NS : Math.min(LONGEST_PAUSE_NS, 2 * pauseNs);
-            if (pauseNs == LONGEST_PAUSE_NS) {
-                control.requireInPlace();
-            }
-            if (count == 0 && (!follows || !Signals.pause(pauseNs))) {
-                break;
+            if (count == 0) {
+                if (!follows || !Signals.pause(0)) {
+                    break;
+                }
+                control.awaitReadable(readable, LONGEST_PAUSE_NS);
+                if (control.readable() == readable) {
+                    control.requireInPlace();
+                }
             }
         }
         progress.finish();
