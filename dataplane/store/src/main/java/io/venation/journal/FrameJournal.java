@@ -3,12 +3,10 @@ package io.venation.journal;
 import io.venation.frame.OwnerThread;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
-import io.venation.hashing.Kernels;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptChain;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
-import io.venation.seal.FrameVerifier;
 import io.venation.seal.ResultCode;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
@@ -40,6 +38,9 @@ import org.agrona.concurrent.EpochClock;
  * <p>One thread appends. Another thread may call {@link #force} and {@link #retain} meanwhile; {@link JournalCommit} does
  * both. A frame survives the end of the process when {@link #append} has returned, and a loss of power when {@link
  * #force} has returned. Allocates nothing between segments.
+ *
+ * <p>{@link #append} waits for the disk only in these cases: for the first frame of a journal, if the forces are four segments
+ * behind or have failed, and for each new segment of format 1.
  */
 public final class FrameJournal implements AutoCloseable {
     /** Number of frames in a full segment of a new stream (up to 51 MB). */
@@ -55,19 +56,15 @@ public final class FrameJournal implements AutoCloseable {
     private final FrameKernels kernels;
     private final ReceiptChain chain;
     private final byte[] head = new byte[ReceiptLayout.DIGEST_LENGTH];
-    private final byte[] forcedHead = new byte[ReceiptLayout.DIGEST_LENGTH];
     private final OwnerThread owner = new OwnerThread();
 
-    /** Held while a thread forces, replaces or closes {@link #segment}. */
-    private final Object forceLock = new Object();
+    /** Held during a rewind, a declaration or a restart, so that no other thread releases the journal. */
+    private final Object changeLock = new Object();
 
     private JournalControl control;
-    /** Null if the next frame needs a new segment. */
-    private Segment segment;
+    private OpenSegments segments;
     /** Whether a rewind or a declaration has failed halfway. Only the next writer can then append. */
     private boolean needsRecovery;
-    /** Whether the last force has failed. The system may then have dropped the written pages. */
-    private boolean mustRewrite;
 
     private boolean isClosed;
 
@@ -148,6 +145,7 @@ public final class FrameJournal implements AutoCloseable {
 
     private void begin(final SegmentHeader header) throws IOException {
         control = JournalControl.create(directory, header, SegmentFormat.PACKED_BYTES, files);
+        segments = new OpenSegments(directory, control, files);
         files.forceDirectory(directory);
         position(header.firstSequence(), header.chainHead());
         control.first(header.firstSequence());
@@ -183,8 +181,9 @@ public final class FrameJournal implements AutoCloseable {
         final FrameJournal journal = new FrameJournal(directory, kernels, clock, files);
         try {
             journal.control = TailRecovery.openControl(directory, files);
+            journal.segments = new OpenSegments(directory, journal.control, files);
             new JournalRewind(directory, journal.control, kernels, files).settle();
-            journal.resume(new TailRecovery(directory, journal.control, kernels).findEnd(isCopy));
+            journal.resume(new TailRecovery(directory, journal.control, kernels, files).findEnd(isCopy));
             return journal;
         } catch (final IOException | RuntimeException e) {
             journal.abandon();
@@ -199,7 +198,8 @@ public final class FrameJournal implements AutoCloseable {
         final boolean hasOwn = next == 0 || Files.exists(SegmentFiles.path(directory, own));
         final long first = hasOwn ? own : control.header().segmentOf(next - 1); // the last segment can be full
         if (Files.exists(SegmentFiles.path(directory, first))) {
-            segment = Segment.openToWrite(directory, control, first);
+            final Segment segment = Segment.openToWrite(directory, control, first);
+            segments.resume(segment);
             segment.truncate(next);
             // the last writer may have failed to force them
             segment.rewrite(Math.clamp(control.durable(), first, next), next);
@@ -288,9 +288,9 @@ public final class FrameJournal implements AutoCloseable {
      * @throws IOException    if the disk fails. Open the journal again: it is then either unchanged or rewound.
      */
     public JournalFork rewind(final long fork, final TakeOver takeOver) throws IOException {
-        synchronized (forceLock) {
+        synchronized (changeLock) {
             requireUsable();
-            finishSegment();
+            segments.finish();
             needsRecovery = true;
             final JournalRewind rewind = new JournalRewind(directory, control, kernels, files);
             try {
@@ -321,9 +321,9 @@ public final class FrameJournal implements AutoCloseable {
                             ? "contains messages, not a byte stream. Write with --lines or --framed, or choose a new directory"
                             : "contains a byte stream, not messages. Write without --lines and --framed, or choose a new directory");
         }
-        synchronized (forceLock) {
+        synchronized (changeLock) {
             requireUsable();
-            finishSegment();
+            segments.finish();
             needsRecovery = true;
             if (Files.deleteIfExists(SegmentFiles.path(directory, next()))) { // it has only a header
                 files.forceDirectory(directory);
@@ -363,9 +363,9 @@ public final class FrameJournal implements AutoCloseable {
         if (sequence % segmentFrames() != 0) {
             throw new IllegalArgumentException("sequence=" + sequence + ": must be a multiple of " + segmentFrames());
         }
-        synchronized (forceLock) {
+        synchronized (changeLock) {
             requireUsable();
-            finishSegment();
+            segments.finish();
             final boolean isEmpty = next() == control.first();
             JournalGap.write(directory, next(), control.header().at(sequence, chainHead()), control.format(), files);
             position(sequence, chainHead);
@@ -412,9 +412,10 @@ public final class FrameJournal implements AutoCloseable {
 
     private int appendRun(final long address, final long stride, final int count) throws IOException {
         final long next = chain.length();
-        if (segment == null || next == segment.limit) {
+        if (segments.last() == null || next == segments.last().limit) {
             beginSegment();
         }
+        final Segment segment = segments.last();
         final int length = (int) Math.min(JournalReader.BATCH_LIMIT, Math.min(count, segment.limit - next));
         segment.append(next, address, stride, length);
         chain.append(address + SealedFrameLayout.RECEIPT_OFFSET, stride, length);
@@ -428,24 +429,12 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     private void beginSegment() throws IOException {
-        requireUsable(); // otherwise the next lines could cut off a segment of another journal
-        synchronized (forceLock) {
-            finishSegment();
-            final SegmentHeader next = control.header().at(chain.length(), Digest.read(head, 0));
-            segment = Segment.create(directory, control, next, files);
-        }
+        requireUsable(); // otherwise the next line could cut off a segment of another journal
+        segments.begin(control.header().at(chain.length(), Digest.read(head, 0)));
     }
 
     private int segmentFrames() {
         return control.header().segmentFrames();
-    }
-
-    private void finishSegment() throws IOException {
-        if (segment != null) {
-            force();
-            segment.close();
-            segment = null;
-        }
     }
 
     /**
@@ -455,37 +444,7 @@ public final class FrameJournal implements AutoCloseable {
      * @throws IOException if the disk fails. The next call writes these frames again, and fails if the system has lost one.
      */
     public long force() throws IOException {
-        synchronized (forceLock) {
-            final long durable = control.durable();
-            if (segment == null || control.written() == durable) {
-                return 0;
-            }
-            long end = control.copyWritten(forcedHead);
-            while (end < 0) {
-                Thread.onSpinWait();
-                end = control.copyWritten(forcedHead);
-            }
-            if (mustRewrite) {
-                segment.rewrite(durable, end);
-                requireValid(durable, end);
-            }
-            mustRewrite = true;
-            segment.force(files);
-            mustRewrite = false;
-            control.durable(end, forcedHead);
-            return end - durable;
-        }
-    }
-
-    /** If the system has evicted the pages of a failed force, the rewrite has copied the old content of the disk. */
-    private void requireValid(final long from, final long end) throws IOException {
-        final FrameKernels own = Kernels.select(); // the others belong to the appending thread
-        try (JournalReader reader = new JournalReader(directory, control, own)) {
-            final long next = reader.validEnd(new FrameVerifier(own, suite()), from, end);
-            if (next < end) {
-                throw segment.lost(next);
-            }
-        }
+        return segments.force();
     }
 
     /**
@@ -554,9 +513,8 @@ public final class FrameJournal implements AutoCloseable {
     /** Releases the journal without a force, as if the process were killed. */
     void abandon() {
         isClosed = true;
-        synchronized (forceLock) {
-            CloseHelper.quietCloseAll(segment, control, lock);
-            segment = null;
+        synchronized (changeLock) {
+            CloseHelper.quietCloseAll(segments, control, lock);
         }
     }
 }

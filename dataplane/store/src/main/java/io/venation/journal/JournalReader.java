@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import org.agrona.CloseHelper;
 
 /**
@@ -139,12 +140,16 @@ public final class JournalReader implements AutoCloseable {
      */
     public long nextKept(final long sequence) throws IOException {
         final long written = control.written();
-        for (final long first : SegmentFiles.list(directory)) {
-            if (first > sequence) {
-                return Math.min(first, Math.max(written, sequence));
+        long next = Math.max(written, sequence);
+        // In this order, a segment is found even if the writer publishes it meanwhile.
+        for (final String prefix : List.of(SegmentFiles.PENDING_PREFIX, SegmentFiles.PREFIX)) {
+            for (final long first : SegmentFiles.list(directory, prefix)) {
+                if (first > sequence) {
+                    next = Math.min(next, first);
+                }
             }
         }
-        return Math.max(written, sequence);
+        return next;
     }
 
     /**
@@ -154,7 +159,8 @@ public final class JournalReader implements AutoCloseable {
      * @return false if the segment was left out, deleted or lost.
      */
     public boolean hasSegment(final long firstSequence) {
-        return Files.exists(SegmentFiles.path(directory, firstSequence));
+        return Files.exists(SegmentFiles.pendingPath(directory, firstSequence))
+                || Files.exists(SegmentFiles.path(directory, firstSequence));
     }
 
     /**

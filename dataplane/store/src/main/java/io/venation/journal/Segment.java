@@ -5,23 +5,26 @@ import io.venation.store.StoreFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
  * Reads and writes whole sealed frames in the open file of a segment. Each subclass implements one format. All sequences must be
  * those of the segment.
  *
- * <p>One thread, but another one may call {@link #rewrite} and {@link #force}. Reads and appends allocate nothing.
+ * <p>One thread, but another one may call {@link #rewrite}, {@link #force} and {@link #publish}. Reads and appends allocate nothing.
  */
 abstract sealed class Segment implements AutoCloseable permits PaddedSegment, PackedSegment {
-    final Path path;
     final FileChannel channel;
     /** Sequence of the first frame. */
     final long first;
     /** Sequence of the first frame of the next segment. */
     final long limit;
+
+    private volatile Path path;
 
     Segment(final Path path, final FileChannel channel, final long first, final SegmentHeader stream) {
         this.path = path;
@@ -30,21 +33,60 @@ abstract sealed class Segment implements AutoCloseable permits PaddedSegment, Pa
         limit = first + stream.segmentFrames();
     }
 
+    /** Opens a segment under either of its names. */
     static Segment openToRead(final Path directory, final JournalControl control, final long first) throws IOException {
-        return open(directory, control, first, StandardOpenOption.READ);
+        final Path path = SegmentFiles.path(directory, first);
+        try {
+            return open(path, control, first, StandardOpenOption.READ);
+        } catch (final NoSuchFileException _) {
+            try {
+                return open(SegmentFiles.pendingPath(directory, first), control, first, StandardOpenOption.READ);
+            } catch (final NoSuchFileException _) { // the writer can have published it meanwhile
+                return open(path, control, first, StandardOpenOption.READ);
+            }
+        }
     }
 
     static Segment openToWrite(final Path directory, final JournalControl control, final long first)
             throws IOException {
-        return open(directory, control, first, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        return openToWrite(SegmentFiles.path(directory, first), first, control);
+    }
+
+    static Segment openPending(final Path directory, final JournalControl control, final long first)
+            throws IOException {
+        return openToWrite(SegmentFiles.pendingPath(directory, first), first, control);
+    }
+
+    private static Segment openToWrite(final Path path, final long first, final JournalControl control)
+            throws IOException {
+        return open(path, control, first, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
     /** Creates a durable segment without frames. Leaves no file if it fails. */
     static Segment create(
             final Path directory, final JournalControl control, final SegmentHeader header, final StoreFiles files)
             throws IOException {
+        final Segment segment = createFile(SegmentFiles.path(directory, header.firstSequence()), control, header);
+        try {
+            segment.force(files);
+            files.forceDirectory(directory);
+            return segment;
+        } catch (final IOException e) {
+            segment.delete(control);
+            throw e;
+        }
+    }
+
+    /** Creates a segment without frames under its pending name, and forces nothing. Leaves no file if it fails. */
+    static Segment createPending(final Path directory, final JournalControl control, final SegmentHeader header)
+            throws IOException {
+        return createFile(SegmentFiles.pendingPath(directory, header.firstSequence()), control, header);
+    }
+
+    private static Segment createFile(final Path path, final JournalControl control, final SegmentHeader header)
+            throws IOException {
         final Segment segment = open(
-                directory,
+                path,
                 control,
                 header.firstSequence(),
                 StandardOpenOption.CREATE,
@@ -52,27 +94,49 @@ abstract sealed class Segment implements AutoCloseable permits PaddedSegment, Pa
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE);
         try {
-            StoreFiles.write(segment.channel, header.page(control.format()), 0);
-            segment.force(files);
-            files.forceDirectory(directory);
+            segment.writeHeader(header, control.format());
             return segment;
         } catch (final IOException e) {
-            segment.close();
-            Files.deleteIfExists(segment.path);
-            control.onFilesReplaced(); // a reader can have opened the file for its header
+            segment.delete(control);
             throw e;
+        }
+    }
+
+    private void delete(final JournalControl control) throws IOException {
+        close();
+        Files.deleteIfExists(path);
+        control.onFilesReplaced(); // a reader can have opened the file for its header
+    }
+
+    /** Deletes all pending segments. Force the directory before the next append. */
+    static void deletePending(final Path directory, final JournalControl control) throws IOException {
+        for (final long first : SegmentFiles.list(directory, SegmentFiles.PENDING_PREFIX)) {
+            Files.deleteIfExists(SegmentFiles.pendingPath(directory, first));
+            control.onFilesReplaced();
         }
     }
 
     /** The control file determines the format, because the header of the segment can be damaged. */
     private static Segment open(
-            final Path directory, final JournalControl control, final long first, final OpenOption... options)
+            final Path path, final JournalControl control, final long first, final OpenOption... options)
             throws IOException {
-        final Path path = SegmentFiles.path(directory, first);
         final FileChannel channel = StoreFiles.open(path, options);
         return control.format() == SegmentFormat.PADDED_BYTES
                 ? new PaddedSegment(path, channel, first, control.header())
                 : new PackedSegment(path, channel, first, control.header());
+    }
+
+    final void writeHeader(final SegmentHeader header, final SegmentFormat format) throws IOException {
+        StoreFiles.write(channel, header.page(format), 0);
+    }
+
+    /** Gives a pending segment its final name durably. Its header and all earlier frames must be durable. Idempotent. */
+    final void publish(final Path directory, final StoreFiles files) throws IOException {
+        final Path target = SegmentFiles.path(directory, first);
+        if (!path.equals(target)) {
+            path = Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);
+        }
+        files.forceDirectory(directory);
     }
 
     /** Returns the header, or null if it is damaged. */

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 /** Names the files of the segments of a journal. */
 public final class SegmentFiles {
     static final String PREFIX = "frames-";
+    static final String PENDING_PREFIX = "pending-";
     static final String HEADS_PREFIX = "heads-";
     private static final Pattern NUMBER = Pattern.compile("\\d{16}");
 
@@ -18,6 +19,11 @@ public final class SegmentFiles {
 
     static Path path(final Path directory, final long firstSequence) {
         return path(directory, PREFIX, firstSequence);
+    }
+
+    /** Returns the name that a segment has until its header and all earlier frames are durable. */
+    static Path pendingPath(final Path directory, final long firstSequence) {
+        return path(directory, PENDING_PREFIX, firstSequence);
     }
 
     static Path path(final Path directory, final String prefix, final long number) {
@@ -44,7 +50,7 @@ public final class SegmentFiles {
         }
     }
 
-    /** Returns the first sequences of all segments, in ascending order. */
+    /** Returns the first sequences of all segments that are not pending, in ascending order. */
     static long[] list(final Path directory) throws IOException {
         return list(directory, PREFIX);
     }

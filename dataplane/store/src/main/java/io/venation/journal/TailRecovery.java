@@ -19,11 +19,14 @@ final class TailRecovery {
     private final Path directory;
     private final JournalControl control;
     private final FrameKernels kernels;
+    private final StoreFiles files;
 
-    TailRecovery(final Path directory, final JournalControl control, final FrameKernels kernels) {
+    TailRecovery(
+            final Path directory, final JournalControl control, final FrameKernels kernels, final StoreFiles files) {
         this.directory = directory;
         this.control = control;
         this.kernels = kernels;
+        this.files = files;
     }
 
     /** Opens the control file of a journal. If it is missing or damaged, creates it from the header of a segment. */
@@ -79,11 +82,12 @@ final class TailRecovery {
                 throw new StoreException(directory, "the file of frame " + (next - 1) + " is damaged or missing");
             }
             JournalGap.delete(directory, next, Long.MAX_VALUE); // a killed process has not continued after the gap
+            Segment.deletePending(directory, control);
             return new JournalControl.Position(next, chainHead);
         }
     }
 
-    /** Returns the sequence of the next frame. Deletes segments that have no frame and no header yet. */
+    /** Returns the sequence of the next frame. Deletes segments that have no frame and no header yet, and publishes pending ones. */
     private long next(final JournalReader reader, final long[] segments, final long durable) throws IOException {
         int last = segments.length - 1;
         while (last >= 0 && isUnfinished(segments[last])) {
@@ -96,7 +100,31 @@ final class TailRecovery {
         }
         requireOwn(segments[last]);
         restoreContent(SegmentFiles.path(directory, segments[last]));
-        return segmentEnd(reader, segments[last], durable);
+        long first = segments[last];
+        long end = segmentEnd(reader, first, durable);
+        while (end == first + control.header().segmentFrames() && publish(first, end, durable)) {
+            first = end;
+            end = segmentEnd(reader, first, durable);
+        }
+        return end;
+    }
+
+    /** Publishes the pending successor of a full segment. Returns false if there is none, or a loss of power has torn its header. */
+    private boolean publish(final long first, final long end, final long durable) throws IOException {
+        final Path path = SegmentFiles.pendingPath(directory, end);
+        final SegmentHeader header = Files.exists(path) ? SegmentHeader.read(path) : null;
+        if (header == null || !header.equals(control.header().at(end, header.chainHead()))) {
+            return false;
+        }
+        try (Segment full = Segment.openToWrite(directory, control, first);
+                Segment next = Segment.openPending(directory, control, end)) {
+            full.rewrite(Math.clamp(durable, first, end), end); // the last writer may have failed to force them
+            full.force(files);
+            next.writeHeader(header, control.format());
+            next.force(files);
+            next.publish(directory, files);
+        }
+        return true;
     }
 
     /** A header is durable before the first frame is written. */

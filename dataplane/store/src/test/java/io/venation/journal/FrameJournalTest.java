@@ -236,6 +236,7 @@ class FrameJournalTest {
             frames.append(journal, 12);
             final Digest head = journal.chainHead();
             frames.append(journal, 1);
+            journal.force();
             damage(SegmentFiles.path(directory(), 0), 40);
             damage(SegmentFiles.path(directory(), 8), 40);
             assertEquals(head, reader.chainHead(12));
@@ -416,6 +417,7 @@ class FrameJournalTest {
                 JournalControl control = JournalControl.open(directory());
                 JournalReader reader = new JournalReader(directory(), control, frames.kernels)) {
             frames.append(journal, 4 * NumberedFrames.SEGMENT_FRAMES + 1);
+            journal.force();
             assertEquals(2, reader.read(0, 2));
             for (int sequence = 0; sequence <= 16; sequence += 8) {
                 Files.createFile(SegmentFiles.headsPath(directory(), sequence));
@@ -489,6 +491,7 @@ class FrameJournalTest {
             final long nowMs = startMs + (day + (day >= 10 && day < correctedDay ? jumpDays : 0)) * dayMs;
             try (FrameJournal journal = open(false)) {
                 frames.append(journal, NumberedFrames.SEGMENT_FRAMES);
+                journal.force();
                 Files.setLastModifiedTime(
                         SegmentFiles.path(directory(), (long) day * NumberedFrames.SEGMENT_FRAMES),
                         FileTime.fromMillis(nowMs));
@@ -520,6 +523,7 @@ class FrameJournalTest {
     void shouldDeleteNothingIfTheClockIsAheadAtTheFirstUse() throws Exception {
         try (FrameJournal journal = create()) {
             frames.append(journal, 3 * NumberedFrames.SEGMENT_FRAMES);
+            journal.force();
             final long aheadMs = System.currentTimeMillis() + TimeUnit.DAYS.toMillis(30);
             new Retention(Long.MAX_VALUE, TimeUnit.DAYS.toMillis(7)).apply(directory(), journal.control(), aheadMs, 0);
             assertEquals(0, journal.control().first());
@@ -531,6 +535,7 @@ class FrameJournalTest {
     void shouldNotListDeletedSegmentsAgain() throws Exception {
         try (FrameJournal journal = create()) {
             frames.append(journal, 4 * NumberedFrames.SEGMENT_FRAMES);
+            journal.force();
             journal.control().first(2 * NumberedFrames.SEGMENT_FRAMES); // another process is deleting two segments
             journal.retain(new Retention(3 * NumberedFrames.segmentLength(format), Long.MAX_VALUE), 0);
             assertEquals(2 * NumberedFrames.SEGMENT_FRAMES, journal.control().first());
@@ -690,7 +695,7 @@ class FrameJournalTest {
 
     @Test
     void shouldReadASegmentWhoseFirstFileWasDropped() throws Exception {
-        final int next = NumberedFrames.SEGMENT_FRAMES;
+        final int next = format == SegmentFormat.PADDED_BYTES ? NumberedFrames.SEGMENT_FRAMES : 0;
         create().close();
         try (JournalControl control = JournalControl.open(directory());
                 JournalReader reader = new JournalReader(directory(), control, frames.kernels)) {
@@ -701,7 +706,7 @@ class FrameJournalTest {
                 public void force(final Path path, final FileChannel channel) throws IOException {
                     if (!hasFailed && path.equals(SegmentFiles.path(directory(), next))) {
                         hasFailed = true;
-                        assertEquals(control.durablePosition().chainHead(), reader.chainHead(next));
+                        assertEquals(control.durablePosition().chainHead(), reader.segmentHeader(next).chainHead());
                         throw new IOException("the disk has failed");
                     }
                 }

@@ -1,0 +1,208 @@
+package io.venation.journal;
+
+import io.venation.hashing.FrameKernels;
+import io.venation.hashing.Kernels;
+import io.venation.receipt.ReceiptLayout;
+import io.venation.seal.FrameVerifier;
+import io.venation.store.StoreFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.ReentrantLock;
+import org.agrona.CloseHelper;
+
+/**
+ * Keeps the segments of a writer open until their frames are durable, and forces them in order.
+ *
+ * <pre>
+ *   frames-0000000000004096     pending-0000000000008192     pending-0000000000012288
+ *   published                   pending                      pending, and the last one
+ * </pre>
+ *
+ * <p>A recovery relies on this rule: if {@code frames-N} exists, its header and all earlier frames are durable. So the appending thread
+ * creates a segment under a pending name, which needs no force. The forcing thread publishes it after it has forced its predecessor.
+ *
+ * <p>One thread appends. Any thread may call {@link #force}. Allocates nothing between segments.
+ */
+final class OpenSegments implements AutoCloseable {
+    /** With this many pending segments, the appending thread waits for the disk. This limits the open files and the work of a recovery. */
+    static final int PENDING_LIMIT = 4;
+
+    private final Path directory;
+    private final JournalControl control;
+    private final StoreFiles files;
+    private final byte[] forcedHead = new byte[ReceiptLayout.DIGEST_LENGTH];
+
+    /** Held while a thread forces or closes a segment. It is fair, so that the appending thread waits for only one segment. */
+    private final ReentrantLock lock = new ReentrantLock(true);
+
+    /** The successors of {@link #published}. The appending thread adds to it without the lock. */
+    private final List<Pending> pending = new CopyOnWriteArrayList<>();
+
+    /** The last segment whose final name is durable, or null if none is open. Guarded by the lock. */
+    private Segment published;
+
+    private Segment last;
+    /** Whether the last force has failed. The system may then have dropped the written pages. */
+    private volatile boolean hasFailed;
+
+    private record Pending(Segment segment, SegmentHeader header) {}
+
+    OpenSegments(final Path directory, final JournalControl control, final StoreFiles files) {
+        this.directory = directory;
+        this.control = control;
+        this.files = files;
+    }
+
+    /** Returns the segment of the last frame, or null if none is open. Only the appending thread. */
+    Segment last() {
+        return last;
+    }
+
+    /** Takes over a segment that has its final name. No other one may be open. */
+    void resume(final Segment segment) {
+        lock.lock();
+        try {
+            published = segment;
+            last = segment;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Adds the next segment. It is durable at once if it is the first one, or if the journal has format 1. */
+    void begin(final SegmentHeader header) throws IOException {
+        // Version 0.1.0 can share a journal of format 1, and does not look for pending segments.
+        if (last == null || control.format() == SegmentFormat.PADDED_BYTES) {
+            finish();
+            resume(Segment.create(directory, control, header, files));
+            return;
+        }
+        if (mustWait()) {
+            catchUp();
+        }
+        last = Segment.createPending(directory, control, header);
+        pending.add(new Pending(last, header));
+    }
+
+    /** A failed disk gets no further segment, so that the appending thread learns of the failure. */
+    private boolean mustWait() {
+        return hasFailed || pending.size() >= PENDING_LIMIT;
+    }
+
+    private void catchUp() throws IOException {
+        lock.lock();
+        try {
+            while (mustWait()) {
+                forceOldest();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Forces all frames that are written now. Returns the number of frames that this call has made durable. */
+    long force() throws IOException {
+        final long written = control.written();
+        long total = 0;
+        while (control.durable() < written) {
+            final long count = forceOldest();
+            if (count == 0) {
+                break;
+            }
+            total += count;
+        }
+        return total;
+    }
+
+    /** Forces the oldest segment with new frames, and returns their number. */
+    private long forceOldest() throws IOException {
+        lock.lock();
+        try {
+            if (published == null) {
+                return 0;
+            }
+            final long durable = control.durable();
+            long end = control.copyWritten(forcedHead);
+            while (end < 0) {
+                Thread.onSpinWait();
+                end = control.copyWritten(forcedHead);
+            }
+            if (end == durable) {
+                return 0;
+            }
+            final boolean isPending = durable == published.limit;
+            final Segment segment = isPending ? pending.getFirst().segment : published;
+            if (end > segment.limit) {
+                end = segment.limit;
+                pending.get(isPending ? 1 : 0).header.chainHead().write(forcedHead, 0);
+            }
+            force(segment, durable, end);
+            control.durable(end, forcedHead);
+            return end - durable;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void force(final Segment segment, final long from, final long end) throws IOException {
+        boolean isDurable = false;
+        try {
+            if (hasFailed) {
+                rewrite(segment, from, end);
+            }
+            segment.force(files);
+            if (segment != published) {
+                control.requireInPlace(); // otherwise the next line could replace a segment of another journal
+                segment.publish(directory, files);
+                CloseHelper.quietClose(published);
+                published = pending.removeFirst().segment;
+            }
+            isDurable = true;
+        } finally {
+            hasFailed = !isDurable;
+        }
+    }
+
+    /** If the system has evicted the pages of a failed force, the rewrite copies the old content of the disk. So this method verifies it. */
+    private void rewrite(final Segment segment, final long from, final long end) throws IOException {
+        if (segment != published) {
+            segment.writeHeader(pending.getFirst().header, control.format());
+        }
+        segment.rewrite(from, end);
+        final FrameKernels kernels = Kernels.select(); // those of the journal belong to the appending thread
+        try (JournalReader reader = new JournalReader(directory, control, kernels)) {
+            final long next =
+                    reader.validEnd(new FrameVerifier(kernels, control.header().suite()), from, end);
+            if (next < end) {
+                throw segment.lost(next);
+            }
+        }
+    }
+
+    /** Forces all frames, and closes all segments. No thread may append meanwhile. */
+    void finish() throws IOException {
+        force();
+        final boolean hasEmpty = !pending.isEmpty(); // a full disk has refused its first frame
+        close();
+        if (hasEmpty) {
+            Segment.deletePending(directory, control);
+        }
+    }
+
+    /** Closes all segments without a force. */
+    @Override
+    public void close() {
+        lock.lock();
+        try {
+            CloseHelper.quietClose(published);
+            pending.forEach(next -> CloseHelper.quietClose(next.segment));
+            pending.clear();
+            published = null;
+            last = null;
+        } finally {
+            lock.unlock();
+        }
+    }
+}
