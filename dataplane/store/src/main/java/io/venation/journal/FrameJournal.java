@@ -206,7 +206,11 @@ public final class FrameJournal implements AutoCloseable {
             segment.force(files);
         }
         files.forceDirectory(directory);
+        final boolean hasLostFrames = control.written() > next;
         position(next, end.chainHead());
+        if (hasLostFrames) { // otherwise the next recovery could take their chain head for that of new frames
+            control.force(files);
+        }
     }
 
     /**

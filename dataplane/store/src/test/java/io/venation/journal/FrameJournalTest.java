@@ -129,6 +129,31 @@ class FrameJournalTest {
         }
     }
 
+    /** The lost frame and its replacement have the same sequence, but different chain heads. */
+    @Test
+    void shouldNotContinueTheChainOfALostFrameAfterASecondLossOfPower() throws Exception {
+        final FrameJournal first = create();
+        frames.append(first, 3);
+        first.abandon();
+        damage(SegmentFiles.path(directory(), 0), FrameLocation.of(directory(), 2).payloadOffset());
+        final byte[][] forcedControl = {Files.readAllBytes(control())};
+        final StoreFiles files = new StoreFiles() {
+            @Override
+            public void force(final Path path, final FileChannel channel) throws IOException {
+                if (path.equals(control())) {
+                    forcedControl[0] = Files.readAllBytes(path);
+                }
+            }
+        };
+        try (FrameJournal second =
+                FrameJournal.open(directory(), frames.kernels, SystemEpochClock.INSTANCE, false, files)) {
+            assertEquals(3, second.append(frames.seal(2, 1, 7), SealedFrameLayout.LENGTH, 1));
+        }
+        Files.write(control(), forcedControl[0]);
+        open(false).close();
+        frames.check(directory(), 0, 3);
+    }
+
     private static void damage(final Path path, final long offset) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
             file.seek(offset);
