@@ -47,18 +47,25 @@ public final class JournalCommit implements Agent {
             return 0;
         }
         try {
-            if (nowNs - retainedNs >= RETENTION_INTERVAL_NS) {
-                journal.control().requireInPlace(); // otherwise this fails again, and no frame becomes durable
-                retainedNs = nowNs;
-                journal.retain(retention, TimeUnit.NANOSECONDS.toMillis(nowNs));
-            }
-            final int work = journal.force() > 0 ? 1 : 0;
+            final long frameCount =
+                    nowNs - retainedNs >= RETENTION_INTERVAL_NS ? forceAndRetain(nowNs) : journal.force();
             failure = null;
-            return work;
+            return frameCount > 0 ? 1 : 0;
         } catch (final IOException e) {
             failure = e;
             failedNs = nowNs;
             return 0;
+        }
+    }
+
+    /** The retention deletes only durable segments, so it comes second. It also runs if the force fails, because the disk can be full. */
+    private long forceAndRetain(final long nowNs) throws IOException {
+        journal.control().requireInPlace(); // otherwise this fails again, and no frame becomes durable
+        retainedNs = nowNs;
+        try {
+            return journal.force();
+        } finally {
+            journal.retain(retention, TimeUnit.NANOSECONDS.toMillis(nowNs));
         }
     }
 

@@ -94,8 +94,9 @@ final class OpenSegments implements AutoCloseable {
     private void catchUp() throws IOException {
         lock.lock();
         try {
-            while (mustWait()) {
-                forceOldest();
+            boolean hasProgress = true;
+            while (hasProgress && mustWait()) {
+                hasProgress = forceOldest() > 0;
             }
         } finally {
             lock.unlock();

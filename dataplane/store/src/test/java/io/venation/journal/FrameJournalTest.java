@@ -135,7 +135,9 @@ class FrameJournalTest {
         final FrameJournal first = create();
         frames.append(first, 3);
         first.abandon();
-        damage(SegmentFiles.path(directory(), 0), FrameLocation.of(directory(), 2).payloadOffset());
+        damage(
+                SegmentFiles.path(directory(), 0),
+                FrameLocation.of(directory(), 2).payloadOffset());
         final byte[][] forcedControl = {Files.readAllBytes(control())};
         final StoreFiles files = new StoreFiles() {
             @Override
@@ -731,7 +733,9 @@ class FrameJournalTest {
                 public void force(final Path path, final FileChannel channel) throws IOException {
                     if (!hasFailed && path.equals(SegmentFiles.path(directory(), next))) {
                         hasFailed = true;
-                        assertEquals(control.durablePosition().chainHead(), reader.segmentHeader(next).chainHead());
+                        assertEquals(
+                                control.durablePosition().chainHead(),
+                                reader.segmentHeader(next).chainHead());
                         throw new IOException("the disk has failed");
                     }
                 }

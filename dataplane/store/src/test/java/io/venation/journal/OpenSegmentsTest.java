@@ -251,8 +251,8 @@ class OpenSegmentsTest {
                 final Path left = folder.resolve(directory.getFileName() + " loss=" + loss);
                 files.leave(left, random);
                 final long next;
-                try (FrameJournal recovered = FrameJournal.open(
-                        left, frames.kernels, SystemEpochClock.INSTANCE, false, new WatchedFiles())) {
+                try (FrameJournal recovered =
+                        FrameJournal.open(left, frames.kernels, SystemEpochClock.INSTANCE, false, new WatchedFiles())) {
                     assertTrue(recovered.next() >= durable, left.toString());
                     next = frames.append(recovered, 9);
                 }

@@ -92,6 +92,7 @@ final class LinkMessageReaderTest {
     @ValueSource(longs = {3, 4})
     void shouldWithholdExactlyTheMessagesOfADamagedFrame(final long seed) throws IOException {
         writeMixed(seed);
+        journal.force();
         final long end = journal.end().number();
         final Map<Long, List<Long>> byFrame = new HashMap<>();
         reader.poll(

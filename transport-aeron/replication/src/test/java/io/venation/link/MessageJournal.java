@@ -105,6 +105,10 @@ final class MessageJournal implements AutoCloseable {
         end = StreamEnd.after(encoder.address(count - 1) + SealedFrameLayout.FRAME_OFFSET, journal.next() - 1);
     }
 
+    void force() throws IOException {
+        journal.force();
+    }
+
     /** Continues after a gap. */
     void restart(final long sequence, final long number) throws IOException {
         journal.restart(sequence, SegmentHeader.NO_HEAD);
