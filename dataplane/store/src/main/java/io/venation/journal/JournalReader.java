@@ -1,5 +1,6 @@
 package io.venation.journal;
 
+import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.receipt.Digest;
@@ -76,6 +77,20 @@ public final class JournalReader implements AutoCloseable {
      * @throws IOException if the disk fails.
      */
     public int read(final long sequence, final long end) throws IOException {
+        return sequence >= end ? 0 : read(sequence, end, frames.address(), SealedFrameLayout.LENGTH);
+    }
+
+    /**
+     * Copies adjacent frames into the memory of the caller.
+     *
+     * @param sequence of the first frame, ≥ 0.
+     * @param end      sequence after the last wanted frame, up to {@link JournalControl#written()}.
+     * @param address  for the first sealed frame. The memory must have room for the wanted frames, or for {@link #BATCH_LIMIT}.
+     * @param stride   bytes from one frame to the next, ≥ {@link SealedFrameLayout#LENGTH}.
+     * @return as {@link #read(long, long)} does.
+     * @throws IOException if the disk fails.
+     */
+    public int read(final long sequence, final long end, final long address, final long stride) throws IOException {
         if (sequence >= end) {
             return 0;
         }
@@ -83,10 +98,10 @@ public final class JournalReader implements AutoCloseable {
             return NOT_KEPT;
         }
         if (unproven.contains(sequence)) {
-            unproven.read(sequence, 0, frames.bytes(SealedFrameLayout.LENGTH));
+            unproven.read(sequence, 0, OffHeap.buffer(address, SealedFrameLayout.LENGTH));
             return 1;
         }
-        final int count = segment.read(sequence, storedCount(sequence, end, BATCH_LIMIT), frames);
+        final int count = segment.read(sequence, storedCount(sequence, end, BATCH_LIMIT), address, stride);
         return count == 0 ? NOT_KEPT : count;
     }
 

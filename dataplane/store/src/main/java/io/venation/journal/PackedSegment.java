@@ -46,7 +46,7 @@ final class PackedSegment extends Segment {
     }
 
     @Override
-    int read(final long sequence, final int count, final LazyMemory target) throws IOException {
+    int read(final long sequence, final int count, final long address, final long stride) throws IOException {
         try (Scratch scratch = Scratch.borrow()) {
             final int entryCount = readEntries(scratch, sequence, count);
             final FrameEntry entry = scratch.entry(sequence, 0);
@@ -54,38 +54,34 @@ final class PackedSegment extends Segment {
                 return 0;
             }
             if (!entry.isIntact()) {
-                entry.restoreDamaged(target.address(), suite);
+                entry.restoreDamaged(address, suite);
                 return 1;
             }
-            return readAdjacent(scratch, sequence, entryCount, target.address());
+            return readAdjacent(scratch, sequence, entryCount, address, stride);
         }
     }
 
     /** Reads the payload of the first entry and those that follow it in the file, with one system call. */
-    private int readAdjacent(final Scratch scratch, final long sequence, final int entryCount, final long target)
+    private int readAdjacent(
+            final Scratch scratch, final long sequence, final int entryCount, final long address, final long stride)
             throws IOException {
         final long start = scratch.entry(sequence, 0).payloadOffset();
-        long end = start;
+        final MemoryRanges payloads = scratch.ranges.clear();
         int count = 0;
         for (; count < entryCount; count++) {
             final FrameEntry entry = scratch.entry(sequence, count);
-            if (entry.payloadOffset() != end || !entry.isIntact()) {
+            if (entry.payloadOffset() != start + payloads.length() || !entry.isIntact()) {
                 break;
             }
-            end = entry.payloadEnd();
+            payloads.add(address + count * stride + SealedFrameLayout.FRAME_OFFSET, entry.payloadLength());
         }
-        final int length = StoreFiles.read(channel, scratch.data.clear().limit((int) (end - start)), start);
+        final int length = scatter(payloads, start);
         for (int i = 0; i < count; i++) {
             final FrameEntry entry = scratch.entry(sequence, i);
             if (entry.payloadEnd() > start + length) {
                 return i;
             }
-            final long frame = target + (long) i * SealedFrameLayout.LENGTH;
-            OffHeap.copy(
-                    scratch.dataAddress + entry.payloadOffset() - start,
-                    frame + SealedFrameLayout.FRAME_OFFSET,
-                    entry.payloadLength());
-            entry.restoreFrame(frame, suite);
+            entry.restoreFrame(address + i * stride, suite);
         }
         return count;
     }
@@ -190,18 +186,16 @@ final class PackedSegment extends Segment {
     private int write(final long sequence, final long address, final long stride, final int count, final long offset)
             throws IOException {
         try (Scratch scratch = Scratch.borrow()) {
-            int length = 0;
+            final MemoryRanges payloads = scratch.ranges.clear();
             for (int i = 0; i < count; i++) {
                 final long frame = address + i * stride;
                 final FrameEntry entry = scratch.entry(sequence, i);
-                entry.write(frame, offset + length);
-                OffHeap.copy(
-                        frame + SealedFrameLayout.FRAME_OFFSET, scratch.dataAddress + length, entry.payloadLength());
-                length += entry.payloadLength();
+                entry.write(frame, offset + payloads.length());
+                payloads.add(frame + SealedFrameLayout.FRAME_OFFSET, entry.payloadLength());
             }
-            StoreFiles.write(channel, scratch.data.clear().limit(length), offset);
+            gather(payloads, offset);
             StoreFiles.write(channel, scratch.entries.clear().limit(count * FrameEntry.LENGTH), entryOffset(sequence));
-            return length;
+            return payloads.length();
         }
     }
 

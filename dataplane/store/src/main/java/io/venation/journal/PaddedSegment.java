@@ -25,9 +25,18 @@ final class PaddedSegment extends Segment {
     }
 
     @Override
-    int read(final long sequence, final int count, final LazyMemory target) throws IOException {
-        return StoreFiles.read(channel, target.bytes(count * SealedFrameLayout.LENGTH), offset(sequence))
-                / SealedFrameLayout.LENGTH;
+    int read(final long sequence, final int count, final long address, final long stride) throws IOException {
+        try (Scratch scratch = Scratch.borrow()) {
+            return scatter(frames(scratch, address, stride, count), offset(sequence)) / SealedFrameLayout.LENGTH;
+        }
+    }
+
+    private static MemoryRanges frames(final Scratch scratch, final long address, final long stride, final int count) {
+        final MemoryRanges frames = scratch.ranges.clear();
+        for (int i = 0; i < count; i++) {
+            frames.add(address + i * stride, SealedFrameLayout.LENGTH);
+        }
+        return frames;
     }
 
     @Override
@@ -56,13 +65,7 @@ final class PaddedSegment extends Segment {
     @Override
     void append(final long sequence, final long address, final long stride, final int count) throws IOException {
         try (Scratch scratch = Scratch.borrow()) {
-            for (int i = 0; i < count; i++) {
-                OffHeap.copy(
-                        address + i * stride,
-                        scratch.dataAddress + (long) i * SealedFrameLayout.LENGTH,
-                        SealedFrameLayout.LENGTH);
-            }
-            StoreFiles.write(channel, scratch.data.clear().limit(count * SealedFrameLayout.LENGTH), offset(sequence));
+            gather(frames(scratch, address, stride, count), offset(sequence));
         }
     }
 

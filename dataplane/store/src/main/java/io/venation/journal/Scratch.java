@@ -18,6 +18,7 @@ final class Scratch implements AutoCloseable {
     final ByteBuffer data = ByteBuffer.allocateDirect(JournalReader.BATCH_LIMIT * SealedFrameLayout.LENGTH);
 
     final long dataAddress = BufferUtil.address(data);
+    final MemoryRanges ranges = new MemoryRanges(data);
     /** Has room for the entries of a batch of receipts. */
     final ByteBuffer entries = ByteBuffer.allocateDirect(ReceiptIds.MAX_COUNT * FrameEntry.LENGTH);
 

@@ -25,6 +25,8 @@ abstract sealed class Segment implements AutoCloseable permits PaddedSegment, Pa
     final long limit;
 
     private volatile Path path;
+    /** Position of the channel, or -1 if it is unknown. Adjacent batches then need no seek. */
+    private long channelOffset;
 
     Segment(final Path path, final FileChannel channel, final long first, final SegmentHeader stream) {
         this.path = path;
@@ -145,7 +147,7 @@ abstract sealed class Segment implements AutoCloseable permits PaddedSegment, Pa
     }
 
     /** Copies up to {@code count} frames, damaged ones too. Returns their number, which is 0 only if the first is missing. */
-    abstract int read(long sequence, int count, LazyMemory target) throws IOException;
+    abstract int read(long sequence, int count, long address, long stride) throws IOException;
 
     /** Copies {@code count} receipts, damaged ones too. Returns false if one is missing. */
     abstract boolean readReceipts(long sequence, int count, LazyMemory target) throws IOException;
@@ -170,6 +172,36 @@ abstract sealed class Segment implements AutoCloseable permits PaddedSegment, Pa
 
     /** Replaces a frame for which the segment {@linkplain #hasRoom has room}. Replace a range in ascending order. */
     abstract void replace(long sequence, long address) throws IOException;
+
+    /** Fills ranges from an offset of the file. Returns the bytes, which are fewer if the file ends. */
+    final int scatter(final MemoryRanges ranges, final long offset) throws IOException {
+        if (offset != channelOffset && ranges.sole() != null) { // saves the seek
+            return StoreFiles.read(channel, ranges.sole(), offset);
+        }
+        seek(offset);
+        final int length = ranges.read(channel);
+        channelOffset = offset + length;
+        return length;
+    }
+
+    /** Writes ranges at an offset of the file. */
+    final void gather(final MemoryRanges ranges, final long offset) throws IOException {
+        if (offset != channelOffset && ranges.sole() != null) {
+            StoreFiles.write(channel, ranges.sole(), offset);
+            return;
+        }
+        seek(offset);
+        ranges.write(channel);
+        channelOffset = offset + ranges.length();
+    }
+
+    private void seek(final long offset) throws IOException {
+        final boolean isThere = channelOffset == offset;
+        channelOffset = -1; // until the read or write has succeeded
+        if (!isThere) {
+            channel.position(offset);
+        }
+    }
 
     final StoreException lost(final long sequence) {
         return new StoreException(

@@ -16,6 +16,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Writes the frame stream of a session, one batch at a time. Each frame is short and follows a {@link FramePrefix}. For an old peer,
  * each frame is whole and is one Aeron message.
  *
+ * <p>The caller reads a batch into the slots of this object. Full frames are then already at their places in the stream, and {@link #add}
+ * moves only the frames after a short or omitted one.
+ *
  * <p>One thread: that of the session. Allocates nothing.
  */
 final class FrameOutput implements AutoCloseable {
@@ -27,6 +30,7 @@ final class FrameOutput implements AutoCloseable {
     private final ExclusivePublication publication;
     private final StreamTotals totals;
     private final boolean isWhole;
+    private final int prefixLength;
     private final int messageLength;
     private final Arena arena = Arena.ofShared();
     private final UnsafeBuffer buffer =
@@ -44,6 +48,7 @@ final class FrameOutput implements AutoCloseable {
         this.session = session;
         this.isWhole = isWhole;
         this.totals = totals;
+        prefixLength = isWhole ? 0 : FramePrefix.LENGTH;
         publication = session.framePublication();
         // Full fragments leave in few system calls. But the pacer's least burst has no room for one that exceeds a
         // frame.
@@ -63,8 +68,19 @@ final class FrameOutput implements AutoCloseable {
         return isFree;
     }
 
-    /** Adds a sealed frame to the batch. Returns its bytes in the stream. */
-    int add(final int lane, final long address) {
+    /** Returns the address of a slot for a sealed frame. Write to the slots only while the output {@linkplain #isFree is free}. */
+    long slot(final int index) {
+        return buffer.addressOffset() + prefixLength + (long) index * stride();
+    }
+
+    /** Returns the bytes from one slot to the next. */
+    int stride() {
+        return prefixLength + SealedFrameLayout.LENGTH;
+    }
+
+    /** Adds the frame in a slot to the batch, and can overwrite the earlier slots. Returns its bytes in the stream. */
+    int add(final int lane, final int slotIndex) {
+        final long address = slot(slotIndex);
         // A damaged length can have any value. The sink rejects such a frame.
         final int shortLength =
                 Math.clamp(ShortFrames.length(address), SealedFrameLayout.FRAME_OFFSET, SealedFrameLayout.LENGTH);
@@ -73,7 +89,9 @@ final class FrameOutput implements AutoCloseable {
             buffer.putLong(endOffset, FramePrefix.of(lane, length), ByteOrder.LITTLE_ENDIAN);
             endOffset += FramePrefix.LENGTH;
         }
-        OffHeap.copy(address, buffer.addressOffset() + endOffset, length);
+        if (address != buffer.addressOffset() + endOffset) {
+            OffHeap.copy(address, buffer.addressOffset() + endOffset, length);
+        }
         endOffset += length;
         if (totals != null) {
             totals.countSent(1, shortLength - SealedFrameLayout.FRAME_OFFSET);

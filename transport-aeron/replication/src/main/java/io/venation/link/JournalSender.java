@@ -72,18 +72,18 @@ final class JournalSender implements AutoCloseable {
             return 0;
         }
         checkLengths();
-        final int count = sent.read(next, control.durable());
+        final int count = sent.read(next, control.durable(), output.slot(0), output.stride());
         lane.requireSameJournal();
         if (count == JournalReader.NOT_KEPT) {
             endAtMissing(sinkDurable);
             return 0;
         }
         if (deduplicates) {
-            announce(count);
+            announce(output, count);
         }
         for (int i = 0; i < count; i++) {
             if (!deduplicates || originals[i] == RepeatedFrames.NONE) {
-                sentBytes += output.add(lane.id, address(i));
+                sentBytes += output.add(lane.id, i);
             }
         }
         next += count;
@@ -104,10 +104,6 @@ final class JournalSender implements AutoCloseable {
         repeated = deduplicates ? new RepeatedFrames(lane.stream().newReader(), control.first(), next) : null;
         hasBegun = true;
         return true;
-    }
-
-    private long address(final int index) {
-        return sent.address() + (long) index * SealedFrameLayout.LENGTH;
     }
 
     private void checkLengths() throws IOException {
@@ -138,10 +134,10 @@ final class JournalSender implements AutoCloseable {
     }
 
     /** Tells the sink which frames are repeats. */
-    private void announce(final int count) throws IOException {
+    private void announce(final FrameOutput output, final int count) throws IOException {
         int repeatCount = 0;
         for (int i = 0; i < count; i++) {
-            originals[i] = repeated.original(address(i), next + i);
+            originals[i] = repeated.original(output.slot(i), next + i);
             if (originals[i] != RepeatedFrames.NONE) {
                 repeatCount++;
             }
@@ -150,14 +146,14 @@ final class JournalSender implements AutoCloseable {
                 lane.begin(announcement).first(next).frameCount((short) count).repeatsCount(repeatCount);
         for (int i = 0; i < count; i++) {
             if (originals[i] != RepeatedFrames.NONE) {
-                OffHeap.get(address(i) + SealedFrameLayout.RECEIPT_OFFSET, receipt, 0, receipt.length);
+                OffHeap.get(output.slot(i) + SealedFrameLayout.RECEIPT_OFFSET, receipt, 0, receipt.length);
                 repeats.next().sequence(next + i).original(originals[i]).putReceipt(receipt, 0, receipt.length);
             }
         }
         lane.send();
     }
 
-    /** Frees the buffer for frames, until the next batch. */
+    /** Closes the segment, until the next batch. */
     void trim() {
         sent.trim();
     }
