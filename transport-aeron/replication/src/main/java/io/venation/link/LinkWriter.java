@@ -7,6 +7,7 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalCommit;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
+import io.venation.journal.JournalReader;
 import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.StreamContent;
@@ -34,12 +35,18 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Allocates nothing between segments of the journal.
  */
 public final class LinkWriter implements AutoCloseable {
+    /** The largest number of bytes that one call of {@link #offerBytes} writes: 16 full frames. */
+    public static final int BATCH_LENGTH = JournalReader.BATCH_LIMIT * LatticeFrame.LENGTH;
+
+    private static final int STRIDE = SealedFrameLayout.STRIDE;
+
     private final FrameJournal journal;
     private final JournalCommit commit;
     private final FrameSealer sealer;
     private final Acknowledgement acknowledgement;
-    private final UnsafeBuffer frame = new UnsafeBuffer(BufferUtil.allocateDirectAligned(SealedFrameLayout.LENGTH, 64));
-    private final int[] payloadLength = new int[1];
+    private final UnsafeBuffer frames =
+            new UnsafeBuffer(BufferUtil.allocateDirectAligned(JournalReader.BATCH_LIMIT * STRIDE, 64));
+    private final int[] payloadLengths = new int[JournalReader.BATCH_LIMIT];
 
     private LinkWriter(
             final FrameJournal journal,
@@ -141,12 +148,42 @@ public final class LinkWriter implements AutoCloseable {
             throw new IllegalArgumentException("length=" + length + ": must be 0.." + LatticeFrame.LENGTH);
         }
         Objects.checkFromIndexSize(offset, length, buffer.capacity());
-        frame.putBytes(SealedFrameLayout.FRAME_OFFSET, buffer, offset, length);
-        payloadLength[0] = length;
         final long sequence = journal.next();
-        sealer.seal(frame.addressOffset(), SealedFrameLayout.LENGTH, 1, sequence, payloadLength);
-        final long result = journal.append(frame.addressOffset(), SealedFrameLayout.LENGTH, 1);
+        final long result = append(buffer, offset, length, 1);
         return result < 0 ? result : sequence;
+    }
+
+    /**
+     * Splits bytes into full frames and a shorter last one. It seals and writes up to 16 frames together, which is faster than an
+     * {@link #offer} for each. {@link JournalControl#written()} then returns the sequence after the last frame.
+     *
+     * @param buffer contains the bytes.
+     * @param offset of the first byte.
+     * @param length bytes, ≥ 0. Without bytes, no frame is written.
+     * @return the number of written bytes, at most {@link #BATCH_LENGTH}: offer the others again; or a negative result of {@link
+     *     #offer}, if nothing was written.
+     * @throws IndexOutOfBoundsException if the buffer is too short.
+     */
+    public long offerBytes(final DirectBuffer buffer, final int offset, final int length) {
+        Objects.checkFromIndexSize(offset, length, buffer.capacity());
+        if (length == 0) {
+            return 0;
+        }
+        final int batchLength = Math.min(length, BATCH_LENGTH);
+        final long first = journal.next();
+        final long result = append(buffer, offset, batchLength, Math.ceilDiv(batchLength, LatticeFrame.LENGTH));
+        final long frameCount = journal.next() - first;
+        return frameCount == 0 ? result : Math.min(batchLength, frameCount * LatticeFrame.LENGTH);
+    }
+
+    private long append(final DirectBuffer buffer, final int offset, final int length, final int frameCount) {
+        for (int i = 0; i < frameCount; i++) {
+            final int done = i * LatticeFrame.LENGTH;
+            payloadLengths[i] = Math.min(LatticeFrame.LENGTH, length - done);
+            frames.putBytes(i * STRIDE + SealedFrameLayout.FRAME_OFFSET, buffer, offset + done, payloadLengths[i]);
+        }
+        sealer.seal(frames.addressOffset(), STRIDE, frameCount, journal.next(), payloadLengths);
+        return journal.append(frames.addressOffset(), STRIDE, frameCount);
     }
 
     /**
