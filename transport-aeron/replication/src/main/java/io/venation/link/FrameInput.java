@@ -59,7 +59,7 @@ final class FrameInput implements AutoCloseable {
         return index * STRIDE + SealedFrameLayout.HEADER_LENGTH;
     }
 
-    /** Returns the number of frames that are left in the run. Collects the next run if there are none. */
+    /** Returns the number of frames that are left in the run. Collects the next run if there are none, and extends an untouched one. */
     int poll() {
         if (firstIndex == endIndex) {
             if (endIndex > 0 && frameBytes > 0) {
@@ -67,6 +67,8 @@ final class FrameInput implements AutoCloseable {
             }
             firstIndex = 0;
             endIndex = 0;
+        }
+        if (firstIndex == 0 && endIndex < JournalReader.BATCH_LIMIT) {
             image.controlledPoll(onFragment, FRAGMENT_LIMIT);
             if (isMalformed) { // Aeron would only log an exception of the handler
                 throw LinkProtocol.violation("the frame stream is malformed");

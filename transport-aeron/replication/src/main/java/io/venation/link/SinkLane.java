@@ -17,6 +17,7 @@ import io.venation.frame.PrintableText;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
+import io.venation.journal.JournalReader;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.StreamContent;
@@ -30,6 +31,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemEpochClock;
@@ -40,6 +42,10 @@ import org.agrona.concurrent.SystemEpochClock;
  * <p>One thread: that of the {@link LinkSink}.
  */
 final class SinkLane extends Lane {
+    private static final int BACKLOG_FRAMES = 256;
+    /** During a backlog, frames wait at most this long for a full run, and again for a force. */
+    private static final long BACKLOG_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
     final SinkStream stream;
 
     private final SinkSession sink;
@@ -69,12 +75,18 @@ final class SinkLane extends Lane {
     private long reportedNext;
     /** Time of the last Beat, 0 if it is answered. */
     private long beatTimeNs;
+    /** Time of the last run during a backlog. */
+    private long backlogRunNs;
+    /** Time of the last request for a force during a backlog. */
+    private long backlogForceNs;
 
     SinkLane(final SinkSession sink, final int id, final SinkStream stream) {
         super(sink, id);
         this.sink = sink;
         this.stream = stream;
         context = sink.context;
+        backlogRunNs = context.clock().nanoTime();
+        backlogForceNs = backlogRunNs;
         failback = new Failback(this, stream, context.kernels());
     }
 
@@ -318,10 +330,10 @@ final class SinkLane extends Lane {
                 this, stream.directory, journal().control(), context.kernels(), stream.unproven(), stream::report);
     }
 
-    /** Verifies and appends frames of a {@link FrameInput}. Returns their number, which is 0 until the source has announced them. */
+    /** Verifies and appends frames of a {@link FrameInput}. Returns their number; 0 if they are not announced yet, or wait for more. */
     int onFrames(final long address, final int available) {
         final int count = repeats == null ? available : Math.min(available, repeats.expectedCount());
-        if (!knowsContent || count == 0) {
+        if (!knowsContent || count == 0 || awaitsFullRun(count)) {
             return 0;
         }
         final int goodCount = Long.numberOfTrailingZeros(~verifier.verify(
@@ -367,13 +379,43 @@ final class SinkLane extends Lane {
         }
         int work = repeats == null ? 0 : repeats.restore();
         failback.storeTakeOvers();
-        stream.requestForce();
+        requestForce();
         if ((journal().control().durable() != reportedNext || beatTimeNs != 0) && canSend()) {
             report();
             work++;
         }
         work += repair.doWork(status.durable());
         return heads == null ? work : work + heads.doWork(status.durable());
+    }
+
+    /** Returns whether the source has many more frames. They delay new frames anyway, so the lane can work in larger batches. */
+    private boolean hasBacklog() {
+        return status.durable() - journal().next() > BACKLOG_FRAMES;
+    }
+
+    /** Returns whether to wait for a full run, which costs less for each frame. The frames of other lanes would wait too. */
+    private boolean awaitsFullRun(final int count) {
+        if (id != SOLE || repeats != null || !hasBacklog()) {
+            return false;
+        }
+        final long nowNs = context.clock().nanoTime();
+        if (count < JournalReader.BATCH_LIMIT && nowNs - backlogRunNs < BACKLOG_DELAY_NS) {
+            return true;
+        }
+        backlogRunNs = nowNs;
+        return false;
+    }
+
+    /** Each force costs both ends a wake-up and a report. */
+    private void requestForce() throws IOException {
+        if (hasBacklog()) {
+            final long nowNs = context.clock().nanoTime();
+            if (nowNs - backlogForceNs < BACKLOG_DELAY_NS) {
+                return;
+            }
+            backlogForceNs = nowNs;
+        }
+        stream.requestForce();
     }
 
     private void report() {
