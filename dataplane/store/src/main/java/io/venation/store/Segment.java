@@ -138,7 +138,12 @@ final class Segment implements AutoCloseable {
     }
 
     long frame(final int slot) {
-        return address + framesOffset + (long) slot * LatticeFrame.LENGTH;
+        return address + frameOffset(slot);
+    }
+
+    /** Returns the offset of a frame in the file. */
+    long frameOffset(final int slot) {
+        return framesOffset + (long) slot * LatticeFrame.LENGTH;
     }
 
     /** Writes frames of a put to consecutive slots. */

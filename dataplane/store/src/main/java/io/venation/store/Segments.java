@@ -45,7 +45,7 @@ final class Segments implements AutoCloseable {
     }
 
     /** Returns the number of a slot's segment. All small segments together have as many slots as a large one. */
-    private int number(final long slot) {
+    int number(final long slot) {
         return (int) (slot < largeSlots ? slot >>> shift : (slot >>> largeShift) + SegmentLayout.SMALL_SEGMENTS - 1);
     }
 
@@ -148,11 +148,15 @@ final class Segments implements AutoCloseable {
         try {
             OffHeap.copyMapped(frame(slot), target, (long) count * LatticeFrame.LENGTH);
         } catch (final InternalError e) {
-            throw new UncheckedIOException(new StoreException(
-                    path(number(slot)),
-                    "was truncated while the store was open. Check the store: venation store verify --store "
-                            + directory));
+            throw new UncheckedIOException(truncated(number(slot)));
         }
+    }
+
+    /** Returns the error for a segment file that has become too short. */
+    StoreException truncated(final int number) {
+        return new StoreException(
+                path(number),
+                "was truncated while the store was open. Check the store: venation store verify --store " + directory);
     }
 
     /** Returns the path of a segment, which need not exist. */

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
@@ -49,6 +50,7 @@ public final class StoreReader implements LocalView, FollowedStore, AutoCloseabl
     private final OwnerThread owner = new OwnerThread();
     private final Arena arena = Arena.ofShared();
     private final SlotVerifier verifier;
+    private final SlotReads reads;
     private final long digests =
             arena.allocate((long) RUN_COUNT * Digests.LENGTH, Long.BYTES).address();
     private final long receipts =
@@ -75,6 +77,7 @@ public final class StoreReader implements LocalView, FollowedStore, AutoCloseabl
         segments = new Segments(directory, header, false);
         verifier = new SlotVerifier(
                 segments, new DigestVerifier(kernels, header.suite().digestAlgorithm()), arena);
+        reads = new SlotReads(segments);
         replay = new JournalReplay(directory, control);
         Optional<ReaderEntry> registered = Optional.empty();
         try {
@@ -132,6 +135,7 @@ public final class StoreReader implements LocalView, FollowedStore, AutoCloseabl
         segments = recovery.segments();
         verifier = new SlotVerifier(
                 segments, new DigestVerifier(kernels, header.suite().digestAlgorithm()), arena);
+        reads = new SlotReads(segments);
         replay = new JournalReplay(directory, control);
         entry = Optional.empty();
         index = recovery.index();
@@ -246,6 +250,37 @@ public final class StoreReader implements LocalView, FollowedStore, AutoCloseabl
         return verifyPolicy == VerifyPolicy.NEVER || verifier.verify(slot, 1, digest) == 1
                 ? segments.frame(slot)
                 : NOT_FOUND;
+    }
+
+    /**
+     * Finds a frame for {@link #read}.
+     *
+     * @param digest absolute address of the 32-byte digest.
+     * @return its slot, which is valid until {@link #refresh} or {@link #leave}; negative if the store does not have the frame.
+     */
+    public long slot(final long digest) {
+        return find(digest);
+    }
+
+    /**
+     * Reads frames from their files, without verification, whatever the policy. Frames in consecutive slots take one call. For many frames,
+     * this costs less than copies from {@link #get}, and the resident memory of the process does not grow.
+     *
+     * @param slots   results of {@link #slot}.
+     * @param count   frames, ≥ 0.
+     * @param targets a buffer for each frame, with 12,288 bytes remaining.
+     * @throws IOException if a file was truncated or replaced, or the operating system reports an error.
+     */
+    public void read(final long[] slots, final int count, final ByteBuffer[] targets) throws IOException {
+        assert owner.check();
+        for (int i = 0; i < count; i++) {
+            Objects.checkIndex(slots[i], segments.slotCount());
+            if (targets[i].remaining() != LatticeFrame.LENGTH) {
+                throw new IllegalArgumentException(
+                        "remaining=" + targets[i].remaining() + ": must be " + LatticeFrame.LENGTH);
+            }
+        }
+        reads.read(slots, count, targets);
     }
 
     private long find(final long digest) {
@@ -437,6 +472,7 @@ public final class StoreReader implements LocalView, FollowedStore, AutoCloseabl
         if (index != null) {
             index.close();
         }
+        reads.close();
         segments.close();
         arena.close();
     }

@@ -16,7 +16,6 @@ import io.venation.codec.peer.RootsReplyEncoder;
 import io.venation.codec.peer.RootsRequestDecoder;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
-import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.receipt.Digest;
@@ -28,7 +27,6 @@ import io.venation.session.Session;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionException;
 import io.venation.session.SessionHandler;
-import io.venation.store.FrameSource;
 import io.venation.store.LogLimit;
 import io.venation.store.LogPosition;
 import io.venation.store.StoreReader;
@@ -72,10 +70,10 @@ final class StoreServerSession implements SessionHandler {
     private final long digests = arena.allocate((long) PeerProtocol.FRAMES_LIMIT * PeerProtocol.DIGEST_LENGTH, 64)
             .address();
     private final byte[] digestBytes = new byte[PeerProtocol.FRAMES_LIMIT * PeerProtocol.DIGEST_LENGTH];
-    /**
-     * Addresses of the frames of a reply. If the store frees a frame, its memory stays valid until all are sent.
-     */
-    private final long[] views = new long[PeerProtocol.FRAMES_LIMIT];
+    /** Slots of the frames of a reply. If the store frees a frame, its slot stays valid until all are sent. */
+    private final long[] slots = new long[PeerProtocol.FRAMES_LIMIT];
+
+    private final long[] batchSlots = new long[FrameBatch.LIMIT];
 
     private final FramesRequestDecoder framesRequest = new FramesRequestDecoder();
     private final RootsRequestDecoder rootsRequest = new RootsRequestDecoder();
@@ -296,8 +294,8 @@ final class StoreServerSession implements SessionHandler {
         message.getDigests(digestBytes, 0, length);
         OffHeap.put(digests, digestBytes, 0, length);
         for (int i = 0; i < length / PeerProtocol.DIGEST_LENGTH; i++) {
-            views[i] = store.get(digest(i));
-            if (views[i] != FrameSource.NOT_FOUND) {
+            slots[i] = store.slot(digest(i));
+            if (slots[i] >= 0) {
                 found |= 1L << i;
             }
         }
@@ -310,7 +308,7 @@ final class StoreServerSession implements SessionHandler {
         return digests + (long) index * PeerProtocol.DIGEST_LENGTH;
     }
 
-    private int sendFrames() {
+    private int sendFrames() throws IOException {
         if (batch.count() == 0) {
             final long claimed = frames.tryClaim(batch, Math.min(FrameBatch.LIMIT, Long.bitCount(found)));
             if (claimed < 0) {
@@ -332,13 +330,13 @@ final class StoreServerSession implements SessionHandler {
         return count;
     }
 
-    private void fill() {
+    private void fill() throws IOException {
         try {
             long rest = found;
             for (int i = 0; i < batch.count(); i++, rest &= rest - 1) {
-                OffHeap.copy(
-                        views[Long.numberOfTrailingZeros(rest)], batch.frame(i).address(), LatticeFrame.LENGTH);
+                batchSlots[i] = slots[Long.numberOfTrailingZeros(rest)];
             }
+            store.read(batchSlots, batch.count(), batch.byteBuffers());
             batch.seal();
         } catch (final Throwable t) {
             batch.abort();
