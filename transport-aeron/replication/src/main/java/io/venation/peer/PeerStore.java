@@ -48,6 +48,11 @@ public final class PeerStore implements FollowedStore {
     }
 
     @Override
+    public void announce(final long digests, final int count) {
+        peer.announce(digests, count);
+    }
+
+    @Override
     public void fetch(final long digests, final int count, final Sink sink) {
         peer.fetch(digests, count, sink);
     }
