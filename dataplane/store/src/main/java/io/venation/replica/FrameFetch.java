@@ -7,6 +7,9 @@ import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.object.FrameFault;
 import io.venation.receipt.Digest;
+import io.venation.receipt.ReceiptLayout;
+import io.venation.receipt.Suite;
+import io.venation.replica.internal.SealedSink;
 import io.venation.store.DigestVerifier;
 import io.venation.store.FrameSource;
 import io.venation.store.FrameSourceException;
@@ -14,16 +17,15 @@ import io.venation.store.RootedStore;
 import java.lang.foreign.Arena;
 import java.lang.ref.Reference;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 
 /**
  * Fetches frames from several sources into a store. It requests up to {@link #WINDOW} frames at once, so that a remote
  * source costs few round trips. While these frames arrive, the source can already request the next window ({@link
  * #proceed}), so a long line stays busy. It verifies and stores the frames 16 at a time, which fills the lanes of the
- * kernels. It copies each frame before it hashes it, so a source cannot change a frame after its verification.
+ * kernels. It copies each frame before it hashes it, so a source cannot change a frame after its verification. If the
+ * client of a source has already verified the seal in protected memory ({@link SealedSink}), the fetch only compares the digests.
  *
  * <pre>
  *   add, add … ─► fetch: source 0 ─copy─► hash ─► correct? ─► store
@@ -31,7 +33,7 @@ import java.util.Objects;
  *                           └─ missing ─► source 1, 2 …
  * </pre>
  *
- * <p>One thread, that of the store and the sources. Allocates some hundred bytes for each frame.
+ * <p>One thread, that of the store and the sources. Allocates only for the reports to the listener.
  */
 final class FrameFetch {
     /** The maximum number of frames that can be requested together. */
@@ -58,26 +60,21 @@ final class FrameFetch {
     static final Arrival NOTHING = (index, digest, frame) -> {};
 
     private final RootedStore target;
+    private final DigestAlgorithm digestAlgorithm;
     private final DigestVerifier verifier;
     private final List<FrameSource> sources;
     private final FetchListener listener;
-    private final FrameSource.Sink sink = this::onFrame;
+    private final FrameSource.Sink sink = new Arriving();
     private final Arena arena = Arena.ofAuto();
 
-    /** The requested digests. {@link #repeats} counts additional requests for the same frame. */
-    private final long digests =
-            arena.allocate((long) INDEX_LIMIT * DIGEST_LENGTH, 64).address();
-
-    private final int[] repeats = new int[INDEX_LIMIT];
-    /** Finds a request by its digest. Attackers choose these digests, but a map with comparable keys stays fast. */
-    private final Map<Digest, Integer> requests = new HashMap<>();
-
-    /** Index of the first request of the window that is being filled: 0 or {@link #WINDOW}. */
+    /** The requests that are being collected. */
+    private DigestWindow current = new DigestWindow(WINDOW);
+    /** The requests before them, whose frames have not arrived. */
+    private DigestWindow earlier = new DigestWindow(WINDOW);
+    /** Index of the first request of the current window: 0 or {@link #WINDOW}. */
     private int first;
-
-    private int count;
-    /** Number of requests in the other window, whose frames have not arrived. */
-    private int earlierCount;
+    /** Counts additional requests for the same frame, by index. */
+    private final int[] repeats = new int[INDEX_LIMIT];
     /** The source to which the other window was announced; negative if there is none. */
     private int earlierSource = -1;
 
@@ -97,8 +94,8 @@ final class FrameFetch {
             arena.allocate((long) RUN * LatticeFrame.LENGTH, 64).address();
 
     private final long givenDigests =
-            arena.allocate((long) RUN * DIGEST_LENGTH, 64).address();
-    private final int[] givenIndices = new int[RUN];
+            arena.allocate((long) RootedStore.MAX_COUNT * DIGEST_LENGTH, 64).address();
+    private final int[] givenIndices = new int[RootedStore.MAX_COUNT];
     private int givenCount;
     private Arrival arrival;
 
@@ -115,6 +112,7 @@ final class FrameFetch {
             final List<FrameSource> sources,
             final FetchListener listener) {
         this.target = Objects.requireNonNull(target, "target");
+        this.digestAlgorithm = digestAlgorithm;
         verifier = new DigestVerifier(kernels, digestAlgorithm);
         this.sources = List.copyOf(sources);
         this.listener = Objects.requireNonNull(listener, "listener");
@@ -131,9 +129,8 @@ final class FrameFetch {
     }
 
     private void forget() {
-        requests.clear();
-        count = 0;
-        earlierCount = 0;
+        current.clear();
+        earlier.clear();
         earlierSource = -1;
     }
 
@@ -142,12 +139,12 @@ final class FrameFetch {
     }
 
     boolean isFull() {
-        return count == WINDOW;
+        return current.count() == WINDOW;
     }
 
     /** Returns whether the frames of an earlier window have not arrived yet. */
     boolean isReceiving() {
-        return earlierCount > 0;
+        return earlier.count() > 0;
     }
 
     /**
@@ -156,10 +153,8 @@ final class FrameFetch {
      * @return the index of the request.
      */
     int add(final long digest) {
-        final int index = first + count++;
-        OffHeap.copy(digest, digest(index), DIGEST_LENGTH);
+        final int index = first + current.add(digest);
         repeats[index] = 0;
-        requests.put(Digest.read(digest), index);
         return index;
     }
 
@@ -181,7 +176,12 @@ final class FrameFetch {
 
     /** Returns the index of the request for a frame, or {@link #NOT_WANTED}. */
     int indexOf(final long digest) {
-        return requests.getOrDefault(Digest.read(digest), NOT_WANTED);
+        final int offset = current.positionOf(digest);
+        if (offset != DigestWindow.ABSENT) {
+            return first + offset;
+        }
+        final int earlierOffset = earlier.positionOf(digest);
+        return earlierOffset == DigestWindow.ABSENT ? NOT_WANTED : arriving(earlierOffset);
     }
 
     /** Counts another request for a frame that is already requested. It counts as shared when the frame has arrived. */
@@ -191,10 +191,6 @@ final class FrameFetch {
 
     int repeats(final int index) {
         return repeats[index];
-    }
-
-    private long digest(final int index) {
-        return digests + (long) index * DIGEST_LENGTH;
     }
 
     /** Returns the index of a request in the window whose frames arrive, which is the other one. */
@@ -230,10 +226,11 @@ final class FrameFetch {
     boolean proceed(final Arrival taker) {
         final int announced = announce();
         final boolean isComplete = receive(taker);
-        earlierCount = count;
+        final DigestWindow empty = earlier;
+        earlier = current;
+        current = empty;
         earlierSource = announced;
         first ^= WINDOW;
-        count = 0;
         return isComplete;
     }
 
@@ -245,10 +242,10 @@ final class FrameFetch {
      */
     private int announce() {
         final int working = failed.nextClearBit(0);
-        if (count == 0 || working >= sources.size() || earlierCount > 0 && earlierSource != working) {
+        if (current.count() == 0 || working >= sources.size() || isReceiving() && earlierSource != working) {
             return -1;
         }
-        sources.get(working).announce(digest(first), count);
+        sources.get(working).announce(current.digest(0), current.count());
         return working;
     }
 
@@ -260,7 +257,7 @@ final class FrameFetch {
     boolean receive(final Arrival taker) {
         arrival = taker;
         got.clear();
-        final int wanted = earlierCount;
+        final int wanted = earlier.count();
         boolean isDone = false;
         try {
             for (source = 0; source < sources.size() && got.cardinality() < wanted; source++) {
@@ -270,12 +267,9 @@ final class FrameFetch {
             }
             for (int i = got.nextClearBit(0); i < wanted; i = got.nextClearBit(i + 1)) {
                 missing += 1 + repeats[arriving(i)];
-                listener.onMissing(Digest.read(digest(arriving(i))));
+                listener.onMissing(Digest.read(earlier.digest(i)));
             }
-            for (int i = 0; i < wanted; i++) {
-                requests.remove(Digest.read(digest(arriving(i))));
-            }
-            earlierCount = 0;
+            earlier.clear();
             isDone = true;
             return got.cardinality() == wanted;
         } finally {
@@ -293,8 +287,8 @@ final class FrameFetch {
      */
     private void ask() {
         askedCount = 0;
-        for (int i = got.nextClearBit(0); i < earlierCount; i = got.nextClearBit(i + 1)) {
-            OffHeap.copy(digest(arriving(i)), askedDigests + (long) askedCount * DIGEST_LENGTH, DIGEST_LENGTH);
+        for (int i = got.nextClearBit(0); i < earlier.count(); i = got.nextClearBit(i + 1)) {
+            OffHeap.copy(earlier.digest(i), askedDigests + (long) askedCount * DIGEST_LENGTH, DIGEST_LENGTH);
             asked[askedCount++] = i;
         }
         given.clear();
@@ -308,42 +302,91 @@ final class FrameFetch {
             failed.set(source);
             listener.onSourceFailed(source, e.getMessage());
         } finally {
-            store();
+            storeCopies();
         }
     }
 
-    private void onFrame(final int position, final long frame) {
-        final int index = asked[Objects.checkIndex(position, askedCount)];
-        if (given.get(index)) {
-            return;
-        }
-        given.set(index);
-        OffHeap.copy(frame, frames + (long) givenCount * LatticeFrame.LENGTH, LatticeFrame.LENGTH);
-        OffHeap.copy(digest(arriving(index)), givenDigests + (long) givenCount * DIGEST_LENGTH, DIGEST_LENGTH);
-        givenIndices[givenCount++] = index;
-        if (givenCount == RUN) {
-            store();
-        }
-    }
-
-    private void store() {
-        final int run = givenCount;
-        givenCount = 0;
-        final long good = verifier.verify(frames, run, givenDigests, DIGEST_LENGTH);
-        for (int i = 0; i < run; i++) {
-            if ((good >>> i & 1) == 0) {
-                rejected++;
-                listener.onRejected(Digest.read(givenDigests + (long) i * DIGEST_LENGTH), source);
+    private final class Arriving implements SealedSink {
+        @Override
+        public void onFrame(final int position, final long frame) {
+            if (given.get(asked[Objects.checkIndex(position, askedCount)])) {
+                return;
+            }
+            OffHeap.copy(frame, frames + (long) givenCount * LatticeFrame.LENGTH, LatticeFrame.LENGTH);
+            give(position, givenCount++);
+            if (givenCount == RUN) {
+                storeCopies();
             }
         }
-        target.putVerified(frames, LatticeFrame.LENGTH, run, good, givenDigests, 0);
+
+        @Override
+        public void onSealed(
+                final int[] positions,
+                final int count,
+                final long firstFrame,
+                final long stride,
+                final long receipts,
+                final Suite suite) {
+            if (suite.digestAlgorithm() != digestAlgorithm) { // the receipts prove nothing about the requested digests
+                for (int i = 0; i < count; i++) {
+                    onFrame(positions[i], firstFrame + i * stride);
+                }
+                return;
+            }
+            if (givenCount > 0) {
+                storeCopies();
+            }
+            long good = 0;
+            for (int i = 0; i < count; i++) {
+                give(positions[i], i);
+                final long verified = receipts + (long) i * ReceiptLayout.LENGTH + ReceiptLayout.DIGEST_OFFSET;
+                good |= OffHeap.isSame(verified, givenDigest(i), DIGEST_LENGTH) ? 1L << i : 0;
+            }
+            reject(count, good);
+            target.putSealed(firstFrame, stride, count, good, givenDigests, receipts);
+            reportStored(firstFrame, stride, good);
+        }
+    }
+
+    /** Notes which request a frame of the run answers. */
+    private void give(final int position, final int runIndex) {
+        final int offset = asked[Objects.checkIndex(position, askedCount)];
+        given.set(offset);
+        givenIndices[runIndex] = offset;
+        OffHeap.copy(earlier.digest(offset), givenDigest(runIndex), DIGEST_LENGTH);
+    }
+
+    private long givenDigest(final int runIndex) {
+        return givenDigests + (long) runIndex * DIGEST_LENGTH;
+    }
+
+    private void storeCopies() {
+        final int count = givenCount;
+        givenCount = 0;
+        final long good = verifier.verify(frames, count, givenDigests, DIGEST_LENGTH);
+        reject(count, good);
+        target.putVerified(frames, LatticeFrame.LENGTH, count, good, givenDigests, 0);
+        reportStored(frames, LatticeFrame.LENGTH, good);
+    }
+
+    /** Reports the frames of a run that are not in the mask. */
+    private void reject(final int count, final long good) {
+        for (int i = 0; i < count; i++) {
+            if ((good >>> i & 1) == 0) {
+                rejected++;
+                listener.onRejected(Digest.read(givenDigest(i)), source);
+            }
+        }
+    }
+
+    private void reportStored(final long firstFrame, final long stride, final long good) {
         for (long rest = good; rest != 0; rest &= rest - 1) {
             final int i = Long.numberOfTrailingZeros(rest);
             got.set(givenIndices[i]);
             final int index = arriving(givenIndices[i]);
             fetched++;
             shared += repeats[index];
-            arrival.onStored(index, givenDigests + (long) i * DIGEST_LENGTH, frames + (long) i * LatticeFrame.LENGTH);
+            arrival.onStored(index, givenDigest(i), firstFrame + i * stride);
         }
         reportProgress();
     }

@@ -71,7 +71,7 @@ final class FrameRepair {
         if (found != FrameSource.NOT_FOUND) {
             OffHeap.copyMapped(found, frame, LatticeFrame.LENGTH); // the source may be a mapped file
             if (verifier.verify(frame, digest)) {
-                writer.put(frame, LatticeFrame.LENGTH, 1, digest, 0);
+                writer.put(frame, LatticeFrame.LENGTH, 1, digest, 0, false);
                 report(Digest.read(digest), slot, true);
                 return segments.frame(table.find(digest));
             }

@@ -43,11 +43,12 @@ final class FrameWriter {
     /**
      * Stores the frames of a mask that are not stored yet.
      *
-     * @param digests  of all frames.
-     * @param receipts of all frames, or 0 if they must be created.
+     * @param digests       of all frames.
+     * @param receipts      verified receipts of all frames, or 0 if there are none.
+     * @param keepsReceipts whether they are stored unchanged. Otherwise the store creates its own.
      * @return mask of the new frames.
      */
-    long put(final long frames, final long stride, final long mask, final long digests, final long receipts) {
+    long put(final long frames, final long stride, final long mask, final long digests, final long receipts, final boolean keepsReceipts) {
         journal.checkWritable();
         final long absent = absent(digests, mask);
         if (absent == 0) {
@@ -55,10 +56,12 @@ final class FrameWriter {
         }
         final int count = Long.bitCount(absent);
         try {
-            if (receipts == 0) {
-                batch.seal(frames, stride, absent, digests, journal.position());
-            } else {
+            if (keepsReceipts) {
                 batch.take(frames, stride, absent, digests, receipts);
+            } else if (receipts != 0 && batch.hasSuite(receipts, absent)) {
+                batch.renumber(frames, stride, absent, digests, receipts, journal.position());
+            } else {
+                batch.seal(frames, stride, absent, digests, journal.position());
             }
             journal.ensureRoom(count);
             table.ensureRoom(count);

@@ -248,18 +248,40 @@ public final class MappedFrameStore implements LocalStore {
             final long mask,
             final long digests,
             final long receipts) {
+        return write(frames, stride, count, mask, digests, receipts, receipts != 0);
+    }
+
+    @Override
+    public long putSealed(
+            final long frames,
+            final long stride,
+            final int count,
+            final long mask,
+            final long digests,
+            final long receipts) {
+        return write(frames, stride, count, mask, digests, receipts, false);
+    }
+
+    private long write(
+            final long frames,
+            final long stride,
+            final int count,
+            final long mask,
+            final long digests,
+            final long receipts,
+            final boolean keepsReceipts) {
         FrameHashing.check(stride, count);
         assert owner.check();
         removal.reuse();
         final long put = mask & ((1L << count) - 1 | -(count >> 6));
         long stored;
         try {
-            stored = writer.put(frames, stride, put, digests, receipts);
+            stored = writer.put(frames, stride, put, digests, receipts, keepsReceipts);
         } catch (final UncheckedIOException e) { // the disk can be full, although many slots are free
             if (journal.hasFailed() || !removal.makeRoom()) {
                 throw e;
             }
-            stored = writer.put(frames, stride, put, digests, receipts);
+            stored = writer.put(frames, stride, put, digests, receipts, keepsReceipts);
         }
         state.bytesPut += (long) Long.bitCount(put) * LatticeFrame.LENGTH;
         return stored;

@@ -52,6 +52,40 @@ final class PutBatch {
         }
     }
 
+    /** Returns whether all receipts of a mask have the suite of the store. */
+    boolean hasSuite(final long givenReceipts, final long mask) {
+        for (long rest = mask; rest != 0; rest &= rest - 1) {
+            final long given = givenReceipts + (long) Long.numberOfTrailingZeros(rest) * ReceiptLayout.LENGTH;
+            if (receipt.wrap(given).suite() != suite.toByte()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Gives the same result as {@link #seal}, but takes the R96 digests from verified receipts with the suite of the store. */
+    void renumber(
+            final long first,
+            final long stride,
+            final long mask,
+            final long digests,
+            final long givenReceipts,
+            final long sequence) {
+        take(first, stride, mask, digests, givenReceipts);
+        for (int i = 0; i < count; i++) {
+            writeFields(i, sequence);
+        }
+    }
+
+    /** Writes all fields of a receipt except the two digests. */
+    private void writeFields(final int index, final long firstSequence) {
+        ReceiptRules.write(
+                receipt.wrap(receipt(index)),
+                suite.toByte(),
+                (firstSequence + index) % (C768Schedule.MAX_COUNTER + 1),
+                LatticeFrame.LENGTH);
+    }
+
     /** Takes the frames of a mask and creates their receipts. The first one gets the given sequence. */
     void seal(final long first, final long stride, final long mask, final long digests, final long sequence) {
         count = 0;
@@ -65,11 +99,7 @@ final class PutBatch {
                     run,
                     histograms + (long) count * FrameKernels.HISTOGRAM_LENGTH);
             for (int i = from; i < from + run; i++) {
-                ReceiptRules.write(
-                        receipt.wrap(receipt(count)),
-                        suite.toByte(),
-                        (sequence + count) % (C768Schedule.MAX_COUNTER + 1),
-                        LatticeFrame.LENGTH);
+                writeFields(count, sequence);
                 add(first + i * stride, digests + (long) i * Digests.LENGTH);
             }
             rest &= ~(-1L >>> Long.SIZE - run << from);

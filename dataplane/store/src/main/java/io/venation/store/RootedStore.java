@@ -26,6 +26,28 @@ public interface RootedStore extends FrameStore, StoreView {
     long putVerified(long frames, long stride, int count, long mask, long digests, long receipts);
 
     /**
+     * Stores frames whose seals the caller has verified. The store creates its own receipts, as for {@link #put}. It copies the R96 digest
+     * of a verified receipt that has the store's suite, and so does not hash that frame.
+     *
+     * @param frames   absolute address of the first frame's 12,288 bytes. They must not have changed since the verification.
+     * @param stride   bytes between frame starts, ≥ 12,288.
+     * @param count    frames, 0..{@link #MAX_COUNT}.
+     * @param mask     frames to store.
+     * @param digests  absolute address of {@code count} × 32 bytes: their digests. The store does not check them.
+     * @param receipts absolute address of {@code count} × 128 bytes: the verified receipts. The store does not check them.
+     * @return mask of the new frames. The other frames of {@code mask} were already stored.
+     */
+    default long putSealed(
+            final long frames,
+            final long stride,
+            final int count,
+            final long mask,
+            final long digests,
+            final long receipts) {
+        return putVerified(frames, stride, count, mask, digests, 0);
+    }
+
+    /**
      * Pins a frame: it becomes a root. A sweep keeps it and all frames reachable from it. A frame can have several
      * pins.
      *

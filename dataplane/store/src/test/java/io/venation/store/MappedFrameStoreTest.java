@@ -105,6 +105,22 @@ class MappedFrameStoreTest extends LocalStoreContract {
     }
 
     @Test
+    void shouldGiveASealedFrameTheReceiptOfAPut() {
+        final long sealed = arena.allocate(2L * STRIDE, 64).address();
+        final long frames = sealed + SealedFrameLayout.FRAME_OFFSET;
+        OffHeap.putU8(frames + STRIDE, 7);
+        final FrameSealer sealer = new FrameSealer(kernels, Suite.DEFAULT, false);
+        sealer.seal(sealed, STRIDE, 2, 1_000, new int[] {1, 1});
+        final FrameVerifier verifier = new FrameVerifier(kernels, Suite.DEFAULT);
+        assertEquals(0b11, verifier.verify(sealed, STRIDE, 2, 1_000, false));
+        final long sequence = mapped().position();
+        assertEquals(0b10, mapped().putSealed(frames, STRIDE, 2, 0b10, verifier.addresses(), verifier.receipts()));
+        sealer.seal(sealed + STRIDE, STRIDE, 1, sequence, new int[] {LatticeFrame.LENGTH});
+        assertEquals(
+                receiptAt(sealed + STRIDE + SealedFrameLayout.RECEIPT_OFFSET), receipt(verifier.addresses() + 32));
+    }
+
+    @Test
     void shouldSealAReceiptForAFrameThatHasNone() {
         put(1);
         final long sealed = arena.allocate(STRIDE, 64).address();

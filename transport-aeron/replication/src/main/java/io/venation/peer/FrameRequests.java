@@ -1,13 +1,15 @@
 package io.venation.peer;
 
-import io.venation.aeron.FrameHandler;
+import io.venation.aeron.FrameBatch;
+import io.venation.aeron.FrameBlock;
+import io.venation.aeron.FrameBlockHandler;
 import io.venation.aeron.FrameImage;
-import io.venation.aeron.FrameView;
 import io.venation.codec.peer.FramesReplyDecoder;
 import io.venation.codec.peer.FramesRequestEncoder;
 import io.venation.codec.session.FailureCode;
 import io.venation.frame.OffHeap;
-import io.venation.receipt.ReceiptFlyweight;
+import io.venation.frame.SealedFrameLayout;
+import io.venation.replica.internal.SealedSink;
 import io.venation.seal.RejectReason;
 import io.venation.session.Session;
 import io.venation.session.SessionException;
@@ -20,7 +22,7 @@ import io.venation.store.FrameSource;
  *
  * <p>One thread: that of the {@link StoreClient}. Allocates nothing per frame.
  */
-final class FrameRequests implements FrameHandler {
+final class FrameRequests implements FrameBlockHandler {
     private static final int DIGEST_LENGTH = PeerProtocol.DIGEST_LENGTH;
     private static final int FRAMES_LIMIT = PeerProtocol.FRAMES_LIMIT;
 
@@ -30,8 +32,15 @@ final class FrameRequests implements FrameHandler {
     /** The current fetch, and those that were announced, in this order. A fetch with count 0 is unused. */
     private final Fetch[] fetches = {new Fetch(), new Fetch()};
 
+    /** The requests that the frames of a block answer. */
+    private final int[] indices = new int[FrameBatch.LIMIT];
+
     /** Null until the session is open. */
     private FrameImage frames;
+
+    private boolean isProtected;
+    /** After a rejected frame, the later ones of the same poll would be taken for other requests. */
+    private boolean hasRejected;
 
     private FrameSource.Sink sink;
     private boolean isFetching;
@@ -70,9 +79,14 @@ final class FrameRequests implements FrameHandler {
         this.session = session;
     }
 
-    /** Sets the stream of the frames. {@link #announce} and {@link #request} may be called earlier, {@link #begin} may not. */
-    void receiveFrom(final FrameImage image) {
+    /**
+     * Sets the stream of the frames. {@link #announce} and {@link #request} may be called earlier, {@link #begin} may not.
+     *
+     * @param areFramesProtected whether the server cannot change a frame during and after its verification.
+     */
+    void receiveFrom(final FrameImage image, final boolean areFramesProtected) {
         frames = image;
+        isProtected = areFramesProtected;
     }
 
     /** Announces a fetch, {@link FrameSource#announce}. */
@@ -103,7 +117,8 @@ final class FrameRequests implements FrameHandler {
      */
     int doWork() {
         final Fetch fetch = fetches[0];
-        final int work = request() + (fetch.expectedCount == 0 ? 0 : frames.poll(this, fetch.expectedCount));
+        final int limit = Math.min(FrameBatch.LIMIT, fetch.expectedCount);
+        final int work = request() + (limit == 0 ? 0 : frames.blockPoll(this, limit));
         if (fetch.isAnswered() && fetch.expectedCount == 0) {
             fetch.count = 0;
             fetches[0] = fetches[1];
@@ -147,7 +162,26 @@ final class FrameRequests implements FrameHandler {
     }
 
     @Override
-    public void onFrame(final FrameView frame, final ReceiptFlyweight receipt, final long position) {
+    public void onBlock(final FrameBlock block) {
+        if (hasRejected) {
+            return;
+        }
+        final int count = block.count();
+        for (int i = 0; i < count; i++) {
+            indices[i] = nextIndex();
+        }
+        if (isProtected && sink instanceof final SealedSink sealed) {
+            sealed.onSealed(
+                    indices, count, block.frame(0).address(), SealedFrameLayout.STRIDE, block.receipts(), session.peerSuite());
+            return;
+        }
+        for (int i = 0; i < count; i++) {
+            sink.onFrame(indices[i], block.frame(i).address());
+        }
+    }
+
+    /** Counts a received frame, and returns its index among the digests of the fetch. */
+    private int nextIndex() {
         final Fetch fetch = fetches[0];
         final long[] found = fetch.found;
         while (found[fetch.arriving] == 0) {
@@ -157,11 +191,12 @@ final class FrameRequests implements FrameHandler {
         found[fetch.arriving] &= found[fetch.arriving] - 1;
         fetch.expectedCount--;
         frameCount++;
-        sink.onFrame(index, frame.address());
+        return index;
     }
 
     @Override
     public void onRejected(final long position, final RejectReason reason) {
+        hasRejected = true;
         throw new SessionException(
                 FailureCode.FRAME_REJECTED,
                 session.peer() + " breaks the protocol: frame at stream position " + position + " does not verify: "

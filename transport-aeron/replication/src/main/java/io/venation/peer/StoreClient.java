@@ -1,5 +1,7 @@
 package io.venation.peer;
 
+import io.aeron.CommonContext;
+import io.aeron.Image;
 import io.venation.aeron.FrameImage;
 import io.venation.codec.peer.BooleanType;
 import io.venation.codec.peer.FramesReplyDecoder;
@@ -141,12 +143,24 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
                 session.close();
             }
         }
-        frames.receiveFrom(new FrameImage(
-                session.frameImage(),
-                () -> new FrameVerifier(context.kernels(), session.peerSuite()),
-                0,
-                null,
-                context.totals()));
+        frames.receiveFrom(
+                new FrameImage(
+                        session.frameImage(),
+                        () -> new FrameVerifier(context.kernels(), session.peerSuite()),
+                        0,
+                        null,
+                        context.totals()),
+                areFramesProtected(context));
+    }
+
+    /**
+     * Returns whether the server cannot change a frame after it has arrived. {@link FrameImage} reassembles fragments in memory of this
+     * process. Whole frames stay in the term, which only Venation's driver guards. A session with keys always has that driver.
+     */
+    private boolean areFramesProtected(final SessionContext context) {
+        final Image image = session.frameImage();
+        return image.mtuLength() < SealedFrameLayout.STRIDE
+                || (context.nodes() != null && !image.sourceIdentity().equals(CommonContext.IPC_CHANNEL));
     }
 
     /**

@@ -241,8 +241,11 @@ class StoreClientTest {
         }
     }
 
-    @Test
-    void shouldRejectWhatIsDamagedAndAskTheNextOne() throws Exception {
+    @ParameterizedTest
+    @EnumSource(
+            value = TestLink.Channel.class,
+            names = {"UDP_62400", "UDP_1440"})
+    void shouldRejectWhatIsDamagedAndAskTheNextOne(final TestLink.Channel channel) throws Exception {
         final Digest root = TestServe.fill(folder.resolve("source"), 4, 300_000, 12_000);
         TestServe.fill(folder.resolve("good"), 4, 300_000, 12_000);
         final byte[] start = new byte[40];
@@ -262,7 +265,7 @@ class StoreClientTest {
                 missing.add(address);
             }
         };
-        try (TestServe serve = new TestServe(TestLink.Channel.UDP_62400, folder.resolve("source"), LIMIT);
+        try (TestServe serve = new TestServe(channel, folder.resolve("source"), LIMIT);
                 StoreClient peer = serve.peer()) {
             try (MappedFrameStore target = TestServe.open(folder.resolve("alone"))) {
                 final FetchResult result =
