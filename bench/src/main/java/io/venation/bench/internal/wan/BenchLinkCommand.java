@@ -137,8 +137,16 @@ public final class BenchLinkCommand implements VenationCommand {
             paramLabel = "BITS",
             converter = LineUnit.Rate.class,
             description = "Also measure the delay of a stream with this rate from `LinkWriter` to `LinkReader`,"
-                    + " without parity and with --parity 10. The journals are in the temporary directory.")
+                    + " for each value of --parity. The journals are in the temporary directory.")
     private Long delayBytesPerSecond;
+
+    @Option(
+            names = "--parity",
+            paramLabel = "N|auto",
+            split = ",",
+            defaultValue = "0,10",
+            description = "Values of `link source --parity` for --delay; 0 is no parity (default ${DEFAULT-VALUE}).")
+    private List<String> parities;
 
     @Option(names = "--open", description = "Measure --delay without keys.")
     private boolean isDelayOpen;
@@ -182,6 +190,11 @@ public final class BenchLinkCommand implements VenationCommand {
             throw new ParameterException(
                     spec.commandLine(), "--burst, --mb, --rounds and --seconds must be at least 1");
         }
+        for (final String parity : parities) {
+            if (!parity.matches("auto|[0-9]+")) {
+                throw new ParameterException(spec.commandLine(), "--parity=" + parity + ": must be a number or auto");
+            }
+        }
         if (outageNs >= outagePeriodNs) {
             throw new ParameterException(
                     spec.commandLine(),
@@ -207,8 +220,9 @@ public final class BenchLinkCommand implements VenationCommand {
             for (final LineSettings settings : lines()) {
                 measure(settings, transfers);
                 if (delayBytesPerSecond != null) {
-                    delay(settings, transfers, 0);
-                    delay(settings, transfers, 10);
+                    for (final String parity : parities) {
+                        delay(settings, transfers, parity);
+                    }
                 }
             }
         }
@@ -280,21 +294,26 @@ public final class BenchLinkCommand implements VenationCommand {
         });
     }
 
-    private void delay(final LineSettings settings, final LineTransfers transfers, final int parity)
+    private void delay(final LineSettings settings, final LineTransfers transfers, final String parity)
             throws IOException, InterruptedException {
         final LinkDelay.Result result =
                 transfers.delay(settings, delayBytesPerSecond, delaySeconds, parity, isDelayOpen);
         final double p50Ms = result.delays().getValueAtPercentile(50) / 1e6;
+        final double p95Ms = result.delays().getValueAtPercentile(95) / 1e6;
         final double p99Ms = result.delays().getValueAtPercentile(99) / 1e6;
+        final double p999Ms = result.delays().getValueAtPercentile(99.9) / 1e6;
         final double fsyncP50Ms = result.fsyncs().getValueAtPercentile(50) / 1e6;
         final double fsyncP99Ms = result.fsyncs().getValueAtPercentile(99) / 1e6;
         output.line(
-                "  stream of %.1f Mbit/s, parity %d, %s: delay p50 %.1f ms, p99 %.1f ms, after an fsync of p50 %.1f ms, p99 %.1f ms",
+                "  stream of %.1f Mbit/s, parity %s, %s: delay p50 %.1f ms, p95 %.1f ms, p99 %.1f ms, p99.9 %.1f ms,"
+                        + " after an fsync of p50 %.1f ms, p99 %.1f ms",
                 delayBytesPerSecond / 125e3,
                 parity,
                 isDelayOpen ? "not encrypted" : "encrypted",
                 p50Ms,
+                p95Ms,
                 p99Ms,
+                p999Ms,
                 fsyncP50Ms,
                 fsyncP99Ms);
         final Map<String, Object> row = output.row("link delay", "parity " + parity);
@@ -302,7 +321,9 @@ public final class BenchLinkCommand implements VenationCommand {
         row.put("stream_mbit_per_s", delayBytesPerSecond / 125e3);
         row.put("open", isDelayOpen);
         row.put("p50_ms", p50Ms);
+        row.put("p95_ms", p95Ms);
         row.put("p99_ms", p99Ms);
+        row.put("p999_ms", p999Ms);
         row.put("fsync_p50_ms", fsyncP50Ms);
         row.put("fsync_p99_ms", fsyncP99Ms);
     }

@@ -190,14 +190,14 @@ final class LineTransfers {
      *
      * @param bytesPerSecond payload.
      * @param seconds        duration.
-     * @param parity         datagrams for each parity datagram, 0 for none.
+     * @param parity         value of the option {@code --parity}, or "0" for none.
      * @param isOpen         whether both ends use {@code --open} instead of keys.
      */
     LinkDelay.Result delay(
             final LineSettings settings,
             final long bytesPerSecond,
             final int seconds,
-            final int parity,
+            final String parity,
             final boolean isOpen)
             throws IOException, InterruptedException {
         final String address = Site.A.address() + ":" + PORT;
@@ -209,7 +209,7 @@ final class LineTransfers {
             final String sink = disk.path().resolve("journal-b").toString();
             final List<String> words = new ArrayList<>(List.of(
                     "link", "source", isOpen ? "--open" : siteKeys.option(Site.A), source, "--listen", address));
-            if (parity > 0) {
+            if (!parity.equals("0")) {
                 words.add("--parity=" + parity);
             }
             line.startVenation(Site.A, words.toArray(String[]::new)).awaitGreeting("until interrupted");
