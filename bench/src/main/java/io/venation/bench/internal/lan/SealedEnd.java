@@ -19,7 +19,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /** One end of an encrypted and verified stream of frames, with the default settings. */
-final class SealedEnd implements StreamProcess.End, FrameHandler {
+final class SealedEnd implements StreamProcess.End, FrameHandler, AutoCloseable {
     private static final int FRAME_LIMIT = 64;
 
     /** Replaces the TLS handshake. The keys are no secret, and cost as much as secret ones. */
@@ -108,5 +108,10 @@ final class SealedEnd implements StreamProcess.End, FrameHandler {
     @Override
     public long count() {
         return count;
+    }
+
+    @Override
+    public void close() {
+        plane.close();
     }
 }

@@ -1,0 +1,225 @@
+package io.venation.bench.internal.survey;
+
+import static io.venation.bench.internal.survey.Guard.ROUNDS;
+
+import io.venation.aeron.LatticePlane;
+import io.venation.bench.internal.kernel.FrameBatch;
+import io.venation.bench.internal.kernel.KernelBenchmark;
+import io.venation.bench.internal.kernel.Workload;
+import io.venation.bench.internal.lan.StreamCost;
+import io.venation.bench.internal.message.CodecBenchmark;
+import io.venation.bench.internal.message.PlainPacking;
+import io.venation.bench.internal.stream.AeronWays;
+import io.venation.bench.internal.stream.PingPong;
+import io.venation.bench.internal.stream.RingWay;
+import io.venation.bench.internal.stream.SealWay;
+import io.venation.bench.internal.stream.ThreadPair;
+import io.venation.bench.internal.stream.Throughput;
+import io.venation.cli.Interruption;
+import io.venation.hashing.Kernels;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/** Measures the parts of the {@link Guard}. Both sides of a ratio take turns. */
+final class GuardedRatios {
+    private static final long SLICE_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final int SLICES = 10;
+    private static final int WARM_UP_SLICES = 60;
+    /** A long measurement has this many times as many slices or turns. */
+    private static final int LONG_FACTOR = 3;
+
+    private static final int STREAM_TURNS = 2;
+    /** A round trip has two seals and two verifications. */
+    private static final int HASHES_PER_ROUND_TRIP = 4;
+
+    private GuardedRatios() {}
+
+    /** Compares the kernels with the scalar ones, and a seal with its two hashes. */
+    static Map<String, double[]> kernels(final boolean isLong, final boolean sealsTwice) {
+        final Map<String, Runnable> calls = new LinkedHashMap<>();
+        for (final String mechanism : List.of("native", "vector", "scalar")) {
+            for (final Workload workload : List.of(Workload.BLAKE3, Workload.SHA3, Workload.R96)) {
+                calls.put(workload.label() + ' ' + mechanism, call(workload, mechanism, FrameBatch.COUNT));
+            }
+        }
+        for (final String mechanism : List.of("native", "vector")) {
+            final Runnable seal = call(Workload.SEAL, mechanism, FrameBatch.COUNT);
+            calls.put("seal " + mechanism, sealsTwice ? twice(seal) : seal);
+        }
+        final int factor = isLong ? LONG_FACTOR : 1;
+        bestSpeeds(calls, factor * WARM_UP_SLICES);
+        final Map<String, double[]> ratios = new LinkedHashMap<>();
+        for (int round = 0; round < ROUNDS; round++) {
+            final Map<String, Double> speeds = bestSpeeds(calls, factor * SLICES);
+            for (final String mechanism : List.of("native", "vector")) {
+                for (final String algorithm : List.of("blake3", "sha3", "r96")) {
+                    put(
+                            ratios,
+                            algorithm + ' ' + mechanism + " / scalar",
+                            round,
+                            speeds.get(algorithm + ' ' + mechanism) / speeds.get(algorithm + " scalar"));
+                }
+                final double both = inSequence(speeds.get("blake3 " + mechanism), speeds.get("r96 " + mechanism));
+                put(ratios, "seal " + mechanism + " / blake3 + r96", round, speeds.get("seal " + mechanism) / both);
+            }
+        }
+        return ratios;
+    }
+
+    /** Compares the message codec with a plain loop that does the same work. */
+    static Map<String, double[]> codec(final boolean isLong) {
+        final CodecBenchmark codec = new CodecBenchmark();
+        codec.length = PlainPacking.LENGTH;
+        codec.prepare();
+        final Map<String, Runnable> calls = Map.of("codec", codec::batch, "plain", new PlainPacking());
+        final int factor = isLong ? LONG_FACTOR : 1;
+        bestSpeeds(calls, 2 * factor * WARM_UP_SLICES);
+        final Map<String, double[]> ratios = new LinkedHashMap<>();
+        for (int round = 0; round < ROUNDS; round++) {
+            final Map<String, Double> speeds = bestSpeeds(calls, factor * SLICES);
+            put(ratios, "message codec / plain loop", round, speeds.get("codec") / speeds.get("plain"));
+        }
+        return ratios;
+    }
+
+    /** Returns calls per second. Some of many short slices are undisturbed, even on a busy machine. */
+    private static Map<String, Double> bestSpeeds(final Map<String, Runnable> calls, final int sliceCount) {
+        final Map<String, Double> speeds = new LinkedHashMap<>();
+        for (int slice = 0; slice < sliceCount; slice++) {
+            Interruption.require();
+            calls.forEach((name, call) -> speeds.merge(name, Stage.perSecond(call, SLICE_NS), Math::max));
+        }
+        return speeds;
+    }
+
+    private static Runnable call(final Workload workload, final String mechanism, final int frameCount) {
+        final KernelBenchmark benchmark = new KernelBenchmark();
+        benchmark.algorithm = workload.label();
+        benchmark.mechanism = mechanism;
+        benchmark.isa = Kernels.select("native").isa();
+        benchmark.batch = frameCount;
+        benchmark.prepare();
+        return benchmark::batch;
+    }
+
+    private static Runnable twice(final Runnable call) {
+        return () -> {
+            call.run();
+            call.run();
+        };
+    }
+
+    /**
+     * Compares sealed with raw frames on the ring and on IPC.
+     *
+     * @param hasFixedRate whether to add round trips at a fixed rate, which slow processors do not reach.
+     */
+    static Map<String, double[]> transports(final boolean isLong, final boolean hasFixedRate)
+            throws IOException, InterruptedException, ExecutionException {
+        final long durationNs = TimeUnit.MILLISECONDS.toNanos(isLong ? 1_000 : 50);
+        final Map<String, double[]> ratios = new LinkedHashMap<>();
+        throughput(
+                ratios,
+                "ring",
+                durationNs,
+                new Throughput().add("raw", () -> new RingWay(false)).add("sealed", () -> new RingWay(true)));
+        try (LatticePlane plane = LatticePlane.launch()) {
+            final AeronWays aeron = new AeronWays(plane);
+            throughput(
+                    ratios,
+                    "ipc",
+                    durationNs,
+                    new Throughput()
+                            .add("raw", () -> aeron.raw(AeronWays.IPC))
+                            .add("sealed", () -> aeron.sealed(AeronWays.IPC)));
+            final PingPong pingPong = new PingPong("aeron:ipc", "aeron:ipc");
+            backToBack(ratios, pingPong, plane, Math.min(3 * durationNs, TimeUnit.MILLISECONDS.toNanos(500)));
+            if (hasFixedRate) {
+                fixedRate(ratios, pingPong, plane, TimeUnit.MILLISECONDS.toNanos(isLong ? 2_000 : 300));
+            }
+        }
+        return ratios;
+    }
+
+    private static void backToBack(
+            final Map<String, double[]> ratios,
+            final PingPong pingPong,
+            final LatticePlane plane,
+            final long durationNs)
+            throws InterruptedException, ExecutionException {
+        final Map<String, Runnable> seal = Map.of("seal", call(Workload.SEAL, "native", 1));
+        try (PingPong.Ends raw = pingPong.open(plane, PingPong.Variant.RAW);
+                PingPong.Ends sealed = pingPong.open(plane, PingPong.Variant.SEALED);
+                ThreadPair threads = new ThreadPair()) {
+            for (int round = 0; round < ROUNDS; round++) {
+                final double rawNs =
+                        PingPong.backToBack(threads, raw, durationNs).getValueAtPercentile(50);
+                final double sealedNs =
+                        PingPong.backToBack(threads, sealed, durationNs).getValueAtPercentile(50);
+                final double sealsNs =
+                        HASHES_PER_ROUND_TRIP * 1e9 / bestSpeeds(seal, SLICES).get("seal");
+                put(ratios, "ping-pong ipc raw + seal / sealed", round, (rawNs + sealsNs) / sealedNs);
+            }
+        }
+    }
+
+    private static void fixedRate(
+            final Map<String, double[]> ratios,
+            final PingPong pingPong,
+            final LatticePlane plane,
+            final long durationNs)
+            throws InterruptedException, ExecutionException {
+        for (int round = 0; round < ROUNDS; round++) {
+            final double rawNs = pingPong.measure(plane, PingPong.Variant.RAW, 10_000, durationNs)
+                    .getValueAtPercentile(50);
+            final double sealedNs = pingPong.measure(plane, PingPong.Variant.SEALED, 10_000, durationNs)
+                    .getValueAtPercentile(50);
+            put(ratios, "ping-pong ipc raw / sealed", round, rawNs / sealedNs);
+        }
+    }
+
+    private static void throughput(
+            final Map<String, double[]> ratios, final String what, final long durationNs, final Throughput throughput)
+            throws InterruptedException, ExecutionException {
+        final Map<String, double[]> speeds = new LinkedHashMap<>();
+        for (final Throughput.Figure figure :
+                throughput.add("seal", SealWay::new).measure(ROUNDS, durationNs)) {
+            speeds.put(figure.variant(), figure.gbPerS());
+        }
+        for (int round = 0; round < ROUNDS; round++) {
+            final double sealed = speeds.get("sealed")[round];
+            final double raw = speeds.get("raw")[round];
+            final double seal = speeds.get("seal")[round];
+            put(ratios, what + " sealed / raw + seal", round, sealed / inSequence(raw, seal));
+            // the speed between two virtual cores can double within a minute, and changes both ways of the ring
+            if (!what.equals("ring")) {
+                put(ratios, what + " sealed / raw", round, sealed / raw);
+                put(ratios, what + " sealed / seal", round, sealed / seal);
+            }
+        }
+    }
+
+    /** Compares the processor time of an encrypted and verified stream with that of the same work without Aeron. */
+    static Map<String, double[]> stream(final boolean isLong, final boolean sendsTwice)
+            throws IOException, InterruptedException {
+        return Map.of(
+                Guard.STREAM,
+                StreamCost.measure(ROUNDS, (isLong ? LONG_FACTOR : 1) * STREAM_TURNS, sendsTwice ? 2 : 1).stream()
+                        .mapToDouble(round -> round.referenceSeconds() / round.streamSeconds())
+                        .toArray());
+    }
+
+    /** Returns the speed of a thread that does one kind of work after the other. */
+    private static double inSequence(final double speed, final double otherSpeed) {
+        return 1 / (1 / speed + 1 / otherSpeed);
+    }
+
+    private static void put(
+            final Map<String, double[]> ratios, final String name, final int round, final double ratio) {
+        ratios.computeIfAbsent(name, key -> new double[ROUNDS])[round] = ratio;
+    }
+}

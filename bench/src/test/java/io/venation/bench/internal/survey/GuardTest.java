@@ -1,0 +1,62 @@
+package io.venation.bench.internal.survey;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Gives invented measurements to the guard. {@code .ci/run} gives it real ones with a doubled cost. */
+final class GuardTest {
+    private static final String UNKNOWN_ISA = "unknown/128";
+    private static final double[] DOUBLED = {2, 2, 2};
+
+    /** Checks a ratio whose cost is these multiples of the baseline's, in the short and in the long measurement. */
+    private static boolean passes(final String name, final double[] shortCosts, final double[] longCosts)
+            throws Exception {
+        final Guard guard = new Guard(UNKNOWN_ISA);
+        final double baseline =
+                guard.check(_ -> Map.of(name, new double[3])).getFirst().baseline();
+        return guard.check(isLong -> Map.of(
+                        name,
+                        Arrays.stream(isLong ? longCosts : shortCosts)
+                                .map(cost -> baseline / cost)
+                                .toArray()))
+                .getFirst()
+                .isOk();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                Guard.STREAM,
+                "seal native / blake3 + r96",
+                "ring sealed / raw + seal",
+                "ipc sealed / raw + seal",
+                "ping-pong ipc raw + seal / sealed",
+                "message codec / plain loop"
+            })
+    void shouldFailADoubledCostOnAnUnknownProcessor(final String name) throws Exception {
+        assertFalse(passes(name, DOUBLED, DOUBLED));
+        assertTrue(passes(name, new double[] {1.35, 1.35, 1.35}, DOUBLED), "another processor");
+        assertTrue(passes(name, DOUBLED, new double[] {1, 1, 1}), "a disturbed first measurement");
+    }
+
+    @Test
+    void shouldIgnoreOneOddRoundOfTheStream() throws Exception {
+        assertFalse(passes(Guard.STREAM, new double[] {1, 2, 2}, new double[] {2, 1, 2}));
+        assertTrue(passes(Guard.STREAM, new double[] {1, 5, 1}, DOUBLED));
+    }
+
+    @Test
+    void shouldCheckRatiosThatDependOnTheProcessorOnlyWithItsBaseline() throws Exception {
+        final Guard.Part part = _ -> Map.of("ipc sealed / raw", new double[3]);
+        assertEquals(List.of(), new Guard(UNKNOWN_ISA).check(part));
+        assertFalse(new Guard("avx512/512").check(part).getFirst().isOk());
+    }
+}
