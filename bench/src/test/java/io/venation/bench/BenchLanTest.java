@@ -59,6 +59,9 @@ final class BenchLanTest {
         }
         assertTrue(median.applyAsDouble("send-cpu venation") > 0);
         assertTrue(rows.get("send-threads venation").get("threads").toString().contains("receiver: "), rows::toString);
+        assertEquals(true, rows.get("send-cores venation").get("calculated"));
+        assertFalse(rows.containsKey("send-cores peer:tls"));
+        assertTrue(median.applyAsDouble("send-receiver-memory venation") > 10, "a JVM has more MB");
         try (Stream<Path> left = Files.list(directory)) {
             assertEquals(List.of(), left.toList());
         }

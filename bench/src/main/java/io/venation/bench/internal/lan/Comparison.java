@@ -4,6 +4,7 @@ import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.message.Figures;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -33,6 +34,11 @@ final class Comparison {
                 figures.add(name + "-cpu", byteCount, variant, turn.processorSeconds() / gigabytes, "s/GB");
                 figures.add(name + "-machine", byteCount, variant, turn.machineSeconds() / gigabytes, "s/GB");
                 figures.add(name + "-packet", byteCount, variant, turn.packetBytes(), "bytes");
+                for (final String end : List.of(Meter.SENDER, Meter.RECEIVER)) {
+                    final double megabytes =
+                            turn.peakBytes().containsKey(end) ? turn.peakBytes().get(end) / 1e6 : Double.NaN;
+                    figures.add(name + "-" + end + "-memory", byteCount, variant, megabytes, "MB");
+                }
                 final Map<String, Double> costs = threads.computeIfAbsent(variant, _ -> new TreeMap<>());
                 turn.threadSeconds()
                         .forEach((thread, seconds) -> costs.merge(thread, seconds / gigabytes / rounds, Double::sum));
@@ -57,6 +63,13 @@ final class Comparison {
                     .forEach(cost -> output.line(
                             "  %-26s %7.2f s/GB %3.0f %%",
                             cost.getKey(), cost.getValue(), 100 * cost.getValue() / total));
+            if (!variant.startsWith("peer:")) {
+                final Map<String, Object> calculation = output.row(name + "-cores", variant);
+                calculation.put("bytes", byteCount);
+                calculation.put("setting", setting);
+                output.line("%s-cores of %s: calculated from these times, not measured", name, variant);
+                new CoreNeeds(costs).print(output, calculation);
+            }
         });
     }
 }

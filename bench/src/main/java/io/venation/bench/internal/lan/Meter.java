@@ -96,6 +96,7 @@ final class Meter {
                 processorSeconds,
                 machineSeconds,
                 (double) (after.byteCount - before.byteCount) / (after.packetCount - before.packetCount),
-                times.threadSeconds(processorSeconds));
+                times.threadSeconds(processorSeconds),
+                times.peakBytes());
     }
 }

@@ -7,14 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
- * Counts the processor time of child processes and their threads, from its creation on. No child except the watched ones may end
+ * Counts the processor time of child processes and their threads, from its creation on, and notes their peak memory. No child except the watched ones may end
  * meanwhile. Needs Linux. One thread.
  */
 final class ProcessorTimes {
     /** Stands for the time of ended threads after their last sample. */
-    private static final String UNSAMPLED = "unsampled";
+    static final String UNSAMPLED = "unsampled";
 
     private static final double TICKS_PER_SECOND = 100;
     private static final Path PROC = Path.of("/proc");
@@ -32,6 +33,7 @@ final class ProcessorTimes {
     private final Map<String, Process> processes;
     private final Map<Path, Long> lastTicks = new HashMap<>();
     private final Map<String, Long> threadTicks = new HashMap<>();
+    private final Map<String, Long> peakBytes = new TreeMap<>();
     private final long startTicks;
     private final long machineStartTicks;
 
@@ -56,7 +58,24 @@ final class ProcessorTimes {
             for (int i = 0; threads != null && i < threads.length; i++) {
                 sampleThread(name, threads[i].toPath());
             }
+            sampleMemory(name, directory(process));
         });
+    }
+
+    private void sampleMemory(final String name, final Path process) {
+        try {
+            Files.readAllLines(process.resolve("status"), StandardCharsets.ISO_8859_1).stream()
+                    .filter(line -> line.startsWith("VmHWM:"))
+                    .forEach(line ->
+                            peakBytes.merge(name, 1_024 * Long.parseLong(line.replaceAll("\\D", "")), Math::max));
+        } catch (final IOException e) {
+            // the process has ended, and its last sample counts
+        }
+    }
+
+    /** Returns the peak resident memory of each process, by name. */
+    Map<String, Long> peakBytes() {
+        return new TreeMap<>(peakBytes);
     }
 
     private void sampleThread(final String process, final Path thread) {

@@ -10,10 +10,12 @@ import java.util.Map;
  * @param machineSeconds   for which the processors were busy with any work.
  * @param packetBytes      mean length of the packets that have reached the receiver's interface.
  * @param threadSeconds    the parts of {@code processorSeconds}, by end and name of thread.
+ * @param peakBytes        the most resident memory that each end has had since its start, at its last sample.
  */
 record Turn(
         double seconds,
         double processorSeconds,
         double machineSeconds,
         double packetBytes,
-        Map<String, Double> threadSeconds) {}
+        Map<String, Double> threadSeconds,
+        Map<String, Long> peakBytes) {}

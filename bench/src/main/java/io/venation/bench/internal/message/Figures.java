@@ -77,7 +77,7 @@ public final class Figures {
         row.putAll(spread.json());
         row.put("values", values.stream().map(Spread::finite).toList());
         output.line(
-                "%-15s %,9d B  %-32s %10s %s%s",
+                "%-22s %,9d B  %-32s %10s %s%s",
                 quantity.what,
                 quantity.length,
                 variant,
