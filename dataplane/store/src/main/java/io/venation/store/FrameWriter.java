@@ -48,7 +48,13 @@ final class FrameWriter {
      * @param keepsReceipts whether they are stored unchanged. Otherwise the store creates its own.
      * @return mask of the new frames.
      */
-    long put(final long frames, final long stride, final long mask, final long digests, final long receipts, final boolean keepsReceipts) {
+    long put(
+            final long frames,
+            final long stride,
+            final long mask,
+            final long digests,
+            final long receipts,
+            final boolean keepsReceipts) {
         journal.checkWritable();
         final long absent = absent(digests, mask);
         if (absent == 0) {

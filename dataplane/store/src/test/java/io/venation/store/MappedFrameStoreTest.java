@@ -116,8 +116,7 @@ class MappedFrameStoreTest extends LocalStoreContract {
         final long sequence = mapped().position();
         assertEquals(0b10, mapped().putSealed(frames, STRIDE, 2, 0b10, verifier.addresses(), verifier.receipts()));
         sealer.seal(sealed + STRIDE, STRIDE, 1, sequence, new int[] {LatticeFrame.LENGTH});
-        assertEquals(
-                receiptAt(sealed + STRIDE + SealedFrameLayout.RECEIPT_OFFSET), receipt(verifier.addresses() + 32));
+        assertEquals(receiptAt(sealed + STRIDE + SealedFrameLayout.RECEIPT_OFFSET), receipt(verifier.addresses() + 32));
     }
 
     @Test

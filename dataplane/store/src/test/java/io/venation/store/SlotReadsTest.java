@@ -72,8 +72,8 @@ final class SlotReadsTest extends StoreFixture {
                 FileChannel segment = FileChannel.open(FileKind.SEGMENT.path(directory, 0), StandardOpenOption.WRITE)) {
             final long[] slots = slots(reader, 62, 63);
             segment.truncate(segment.size() - 1);
-            final String message =
-                    assertThrows(StoreException.class, () -> read(reader, slots)).getMessage();
+            final String message = assertThrows(StoreException.class, () -> read(reader, slots))
+                    .getMessage();
             assertTrue(message.contains("was truncated"), message);
         }
     }

@@ -172,7 +172,12 @@ final class FrameRequests implements FrameBlockHandler {
         }
         if (isProtected && sink instanceof final SealedSink sealed) {
             sealed.onSealed(
-                    indices, count, block.frame(0).address(), SealedFrameLayout.STRIDE, block.receipts(), session.peerSuite());
+                    indices,
+                    count,
+                    block.frame(0).address(),
+                    SealedFrameLayout.STRIDE,
+                    block.receipts(),
+                    session.peerSuite());
             return;
         }
         for (int i = 0; i < count; i++) {
