@@ -16,10 +16,11 @@ final class CoreNeeds {
     private static final double SHOWN_SHARE = 0.01;
 
     /**
-     * Threads whose work does not grow with the transfer: the JIT compilers, and those that prepare a session. Linux shortens the names.
+     * Threads whose work does not grow with the transfer: the JIT compilers, and those that prepare a session. Handshakes
+     * also run in the ForkJoinPool of virtual threads, and an unnamed thread loads the libraries of a store. Linux shortens the names.
      */
     private static final Pattern FIXED =
-            Pattern.compile("[a-z]+: (C[12] Compiler|tls-|venation-(warm-u|terms|linker)).*");
+            Pattern.compile("[a-z]+: (C[12] Compiler|tls-|ForkJoinPool-|Thread-|venation-(warm-u|terms|linker)).*");
 
     /** Seconds for a GB, by end and name of thread. */
     private final Map<String, Double> threads = new TreeMap<>();

@@ -36,6 +36,7 @@ final class Guard {
     }
 
     /** Contains the result for one ratio. */
+    @SuppressWarnings("ArrayRecordComponent") // verdicts are not compared
     record Verdict(String name, double baseline, double[] values) {
         boolean isCost() {
             return name.equals(STREAM);
