@@ -153,11 +153,11 @@ final class BoundariesTest {
     }
 
     @Test
-    void shouldDeclareNativeMethodsInTwoClasses() throws Exception {
+    void shouldDeclareNativeMethodsOnlyInTheBindings() throws Exception {
         final Predicate<ClassModel> declaresNative = model ->
                 model.methods().stream().anyMatch(method -> method.flags().has(AccessFlag.NATIVE));
         assertEquals(new TreeSet<>(), namesOf(Kernels.class, declaresNative));
-        assertEquals(Set.of("SystemCipher", "NativeHash"), namesOf(NativeHash.class, declaresNative));
+        assertEquals(Set.of("SystemCipher", "NativeHash", "Futex", "Sockets"), namesOf(NativeHash.class, declaresNative));
     }
 
     /** No setting may let a production node sign conflicting votes. */

@@ -220,7 +220,7 @@ class FrameJournalTest {
     void shouldShowThatTheProcessOfAPeerWasKilled() {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment entry = arena.allocate(PeerEntryEncoder.BLOCK_LENGTH, 8);
-            final PeerStatus status = new PeerStatus(entry);
+            final PeerStatus status = new PeerStatus(entry, entry.address());
             status.streaming(true);
             assertTrue(status.isStreaming());
             final int offset = PeerEntryEncoder.heardNsEncodingOffset();

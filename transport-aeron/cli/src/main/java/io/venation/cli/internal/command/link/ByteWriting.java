@@ -1,5 +1,7 @@
 package io.venation.cli.internal.command.link;
 
+import java.util.concurrent.locks.LockSupport;
+import java.nio.channels.SeekableByteChannel;
 import io.venation.cli.CommandFailure;
 import io.venation.cli.Json;
 import io.venation.cli.internal.option.StorageCommand;
@@ -25,11 +27,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Copies standard input to a byte stream, for {@code link write}. */
 final class ByteWriting {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(200);
+    /** Longest sleep of a thread that another one wakes. */
+    private static final long SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(16);
 
     private final StorageCommand command;
     private final Path directory;
     private final Acknowledgement acknowledgement;
+    private Thread committer;
     private long byteCount;
     private long frameCount;
     private long next;
@@ -44,8 +48,8 @@ final class ByteWriting {
     void run(final Retention retention) throws IOException {
         try (LinkWriter writer = LinkWriter.open(directory, command.kernels(), acknowledgement, retention);
                 AgentRunner commit =
-                        new AgentRunner(new SleepingIdleStrategy(POLL_NS), error -> {}, null, writer.commit())) {
-            AgentRunner.startOnThread(commit, Thread.ofPlatform().daemon().factory());
+                        new AgentRunner(new SleepingIdleStrategy(RETRY_NS), error -> {}, null, writer.commit())) {
+            committer = AgentRunner.startOnThread(commit, Thread.ofPlatform().daemon().factory());
             copy(writer);
             awaitAcknowledged(writer);
             writer.control().requireInPlace();
@@ -68,15 +72,15 @@ final class ByteWriting {
         }
     }
 
-    /** Offers each read as a frame. A signal ends the input. */
+    /** Offers each read at once. A signal ends the input. */
     private void copy(final LinkWriter writer) throws IOException {
-        final ByteBuffer bytes = ByteBuffer.allocateDirect(LatticeFrame.LENGTH);
+        final ByteBuffer bytes = ByteBuffer.allocateDirect(isFile() ? LinkWriter.BATCH_LENGTH : LatticeFrame.LENGTH);
         final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
         Signals.closeOnRequest(command.console().in());
         try {
             while (command.console().in().read(bytes.clear()) >= 0) {
-                if (bytes.position() > 0) {
-                    offer(writer, buffer, bytes.position());
+                for (int offset = 0; offset < bytes.position(); ) {
+                    offset += offer(writer, buffer, offset, bytes.position() - offset);
                 }
             }
         } catch (final ClosedChannelException e) {
@@ -84,24 +88,37 @@ final class ByteWriting {
         }
     }
 
-    private void offer(final LinkWriter writer, final UnsafeBuffer buffer, final int length) throws IOException {
-        long sequence = writer.offer(buffer, 0, length);
-        if (sequence < 0 || writer.commit().failure() != null) {
+    /** A pipe holds no whole number of frames, so longer reads from it would leave frames partly filled. */
+    private boolean isFile() {
+        try {
+            return command.console().in() instanceof final SeekableByteChannel file && file.size() > 0;
+        } catch (final IOException e) {
+            return false;
+        }
+    }
+
+    /** Returns the number of written bytes. */
+    private int offer(final LinkWriter writer, final UnsafeBuffer buffer, final int offset, final int length)
+            throws IOException {
+        long result = writer.offerBytes(buffer, offset, length);
+        if (result < 0 || writer.commit().failure() != null) {
             writer.control().requireInPlace();
         }
-        if (sequence < 0) {
-            command.console().error(WriteReporter.diskText(directory, sequence));
-            while (sequence < 0) {
+        if (result < 0) {
+            command.console().error(WriteReporter.diskText(directory, result));
+            while (result < 0) {
                 writer.control().requireInPlace();
                 if (!Signals.pause(RETRY_NS)) {
                     throw new CommandFailure("interrupted: the last " + length + " bytes were not written");
                 }
-                sequence = writer.offer(buffer, 0, length);
+                result = writer.offerBytes(buffer, offset, length);
             }
         }
-        next = sequence + 1;
-        frameCount++;
-        byteCount += length;
+        LockSupport.unpark(committer);
+        next = writer.control().written();
+        frameCount += Math.ceilDiv(result, LatticeFrame.LENGTH);
+        byteCount += result;
+        return (int) result;
     }
 
     private void awaitAcknowledged(final LinkWriter writer) {
@@ -110,7 +127,12 @@ final class ByteWriting {
                 throw new CommandFailure(directory + ": the disk has failed: "
                         + OsError.of(writer.commit().failure()));
             }
-            if (!Signals.pause(POLL_NS)) {
+            if (acknowledgement instanceof final Acknowledgement.Replicated sites) {
+                writer.control().awaitReplicated(sites.siteCount(), next - 1, SLEEP_NS);
+            } else {
+                writer.control().awaitReadable(next - 1, SLEEP_NS);
+            }
+            if (!Signals.pause(0)) {
                 if (acknowledgement instanceof Acknowledgement.Replicated) {
                     throw new CommandFailure("interrupted: the frames from " + writer.acknowledged() + " to "
                             + (next - 1) + " are written, but not replicated yet");
