@@ -44,6 +44,7 @@ final class FrameRequests implements FrameBlockHandler {
 
     private FrameSource.Sink sink;
     private boolean isFetching;
+    private boolean hasCaughtUp;
     private long requestNumber;
     private long replyNumber;
     private long frameCount;
@@ -118,14 +119,24 @@ final class FrameRequests implements FrameBlockHandler {
     int doWork() {
         final Fetch fetch = fetches[0];
         final int limit = Math.min(FrameBatch.LIMIT, fetch.expectedCount);
-        final int work = request() + (limit == 0 ? 0 : frames.blockPoll(this, limit));
+        final int requested = request();
+        final int received = limit == 0 ? 0 : frames.blockPoll(this, limit);
+        hasCaughtUp = requested == 0 && received > 0 && received < limit;
         if (fetch.isAnswered() && fetch.expectedCount == 0) {
             fetch.count = 0;
             fetches[0] = fetches[1];
             fetches[1] = fetch;
             isFetching = false;
         }
-        return work;
+        return requested + received;
+    }
+
+    /**
+     * Returns whether the last {@link #doWork} has emptied the stream before its batch was full. The caller should then wait once, because
+     * an immediate poll would hash and store only one or two frames.
+     */
+    boolean hasCaughtUp() {
+        return hasCaughtUp;
     }
 
     boolean isComplete() {

@@ -239,6 +239,9 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
         frames.begin(digests, count, sink);
         while (!frames.isComplete()) {
             worked(poll() + frames.doWork());
+            if (frames.hasCaughtUp()) {
+                idle.idle(0);
+            }
         }
         isBroken = false;
     }
