@@ -34,7 +34,7 @@ KERNELS := $(foreach algorithm,blake3 keccak r96,$(ISAS:%=$(algorithm)_%)) $(KER
     zeroes_portable dispatch
 KERNEL_OBJECTS := $(KERNELS:%=$(OBJECTS)/%.o)
 SYSTEM_OBJECTS := $(OBJECTS)/message_runs.o $(OBJECTS)/futex.o
-JNI_OBJECTS := $(OBJECTS)/jni.o $(OBJECTS)/system_cipher.o $(OBJECTS)/system_calls.o
+JNI_OBJECTS := $(OBJECTS)/jni.o $(OBJECTS)/system_cipher.o $(OBJECTS)/internal_jni.o
 LIBRARY := $(RESOURCES)/linux-$(ARCH)/libvenation.so
 
 isa_of = $(lastword $(subst _, ,$(1)))

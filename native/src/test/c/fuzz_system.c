@@ -1,5 +1,5 @@
 /*
- * Fuzz test of the C code that is no kernel: runs of messages, and futexes. A toy cipher stands for the system's library, so that the
+ * Fuzz test of the C code that is no kernel: runs of messages, parity, and futexes. A toy cipher stands for the system's library, so that the
  * sanitizers see each access. All buffers have their exact lengths.
  *
  * libFuzzer calls LLVMFuzzerTestOneInput (make fuzz_system). With -DREPLAY, main() runs seeded random inputs (make check).
@@ -10,6 +10,7 @@
 
 #include "futex.h"
 #include "message_runs.h"
+#include "xor.h"
 
 #define REQUIRE(condition)                                              \
     do {                                                                \
@@ -88,6 +89,23 @@ static void check_run(const uint8_t *input)
     free(run.messages);
 }
 
+static void check_xor(const uint8_t *input)
+{
+    const int length = (input[12] | input[13] << 8) % 2200;
+    const int offset = input[14] % 64;
+    uint8_t *target = allocate((size_t)(offset + length));
+    uint8_t *source = allocate((size_t)length);
+    for (int i = 0; i < length; i++) {
+        source[i] = (uint8_t)(i * 31 + input[15]);
+    }
+    xor_into(target + offset, source, length);
+    for (int i = 0; i < offset + length; i++) {
+        REQUIRE(target[i] == (i < offset ? UNTOUCHED : UNTOUCHED ^ source[i - offset]));
+    }
+    free(target);
+    free(source);
+}
+
 /* The last word differs from its expected value, so no call sleeps. A system can lack the call for several words. */
 static void check_futex(const uint8_t *input)
 {
@@ -113,6 +131,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t length)
     uint8_t input[INPUT_LENGTH] = {0};
     memcpy(input, data, length < sizeof input ? length : sizeof input);
     check_run(input);
+    check_xor(input);
     check_futex(input);
     return 0;
 }

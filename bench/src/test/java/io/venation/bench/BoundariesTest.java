@@ -157,7 +157,9 @@ final class BoundariesTest {
         final Predicate<ClassModel> declaresNative = model ->
                 model.methods().stream().anyMatch(method -> method.flags().has(AccessFlag.NATIVE));
         assertEquals(new TreeSet<>(), namesOf(Kernels.class, declaresNative));
-        assertEquals(Set.of("SystemCipher", "NativeHash", "Futex", "Sockets"), namesOf(NativeHash.class, declaresNative));
+        assertEquals(
+                Set.of("SystemCipher", "NativeHash", "Futex", "Sockets", "Xor"),
+                namesOf(NativeHash.class, declaresNative));
     }
 
     /** No setting may let a production node sign conflicting votes. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.nativehash.internal.Futex;
 import io.venation.nativehash.internal.Sockets;
+import io.venation.nativehash.internal.Xor;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
@@ -208,7 +209,8 @@ final class NativeLibraryTest {
                         NativeHash.class.getName(),
                         SystemCipher.class.getName(),
                         Futex.class.getName(),
-                        Sockets.class.getName()),
+                        Sockets.class.getName(),
+                        Xor.class.getName()),
                 declaring);
     }
 

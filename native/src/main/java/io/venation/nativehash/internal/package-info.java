@@ -1,2 +1,2 @@
-/** Contains system calls for the other modules of Venation. It is no part of the public API. */
+/** Contains native functions for the other modules of Venation. It is no part of the public API. */
 package io.venation.nativehash.internal;

@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
+import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -17,11 +18,11 @@ final class ParityDecoder {
     private static final int HEADER_LENGTH = DataHeaderFlyweight.HEADER_LENGTH;
 
     private final long[] positions = new long[DATAGRAMS];
-    private final byte[][] datagrams = new byte[DATAGRAMS][];
+    private final UnsafeBuffer[] datagrams = new UnsafeBuffer[DATAGRAMS];
     private final int[] lengths = new int[DATAGRAMS];
     private final int[] spanLengths = new int[DATAGRAMS];
-    private final byte[] sum = new byte[ParityLayout.DATAGRAM_LIMIT];
-    private final DataHeaderFlyweight rebuilt = new DataHeaderFlyweight(new UnsafeBuffer(sum));
+    private final DataHeaderFlyweight rebuilt =
+            new DataHeaderFlyweight(ByteBuffer.allocate(ParityLayout.DATAGRAM_LIMIT));
     /** The kept datagrams have the numbers between these two, and ascending positions. */
     private long firstNumber;
 
@@ -38,10 +39,10 @@ final class ParityDecoder {
         }
         final int index = index(endNumber++);
         firstNumber = Math.max(firstNumber, endNumber - DATAGRAMS);
-        if (datagrams[index] == null || datagrams[index].length < length) {
-            datagrams[index] = new byte[length];
+        if (datagrams[index] == null || datagrams[index].capacity() < length) {
+            datagrams[index] = new UnsafeBuffer(new byte[length]);
         }
-        buffer.getBytes(offset, datagrams[index], 0, length);
+        datagrams[index].putBytes(0, buffer, offset, length);
         positions[index] = position;
         lengths[index] = length;
         spanLengths[index] = spanLength;
@@ -83,7 +84,7 @@ final class ParityDecoder {
         if (firstNumber - groupNumber != field(parity, ParityLayout.COUNT_OFFSET) - 1
                 || rebuiltLength != missingSpan
                 || rebuiltLength < HEADER_LENGTH
-                || Math.max(rebuiltLength, longest) > Math.min(sumLength, sum.length)) {
+                || Math.max(rebuiltLength, longest) > Math.min(sumLength, rebuilt.capacity())) {
             return 0;
         }
         combine(parity, isShort, groupNumber, rebuiltLength);
@@ -91,12 +92,12 @@ final class ParityDecoder {
     }
 
     private void combine(final UnsafeBuffer parity, final boolean isShort, final long groupNumber, final int length) {
-        parity.getBytes(isShort ? 0 : ParityLayout.DATA_OFFSET, sum, 0, length);
+        rebuilt.putBytes(0, parity, isShort ? 0 : ParityLayout.DATA_OFFSET, length);
         if (isShort) {
             rebuilt.reservedValue(0).frameLength(field(parity, ParityLayout.SHORT_FRAME_LENGTH_OFFSET));
         }
         for (long number = groupNumber; number < firstNumber; number++) {
-            ParityLayout.xor(sum, datagrams[index(number)], Math.min(length, lengths[index(number)]));
+            ParityLayout.xor(rebuilt, datagrams[index(number)], 0, Math.min(length, lengths[index(number)]));
         }
         if (isShort) {
             rebuilt.version(HeaderFlyweight.CURRENT_VERSION).headerType(HeaderFlyweight.HDR_TYPE_DATA);

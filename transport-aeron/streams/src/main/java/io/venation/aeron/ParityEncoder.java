@@ -5,9 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** Builds the parity datagrams of one stream. One thread: the driver's sender. Allocates nothing. */
 final class ParityEncoder {
@@ -15,9 +13,8 @@ final class ParityEncoder {
 
     private final ByteBuffer bytes = ByteBuffer.allocateDirect(ParityLayout.DATA_OFFSET + ParityLayout.DATAGRAM_LIMIT);
     private final DataHeaderFlyweight parity = new DataHeaderFlyweight(bytes);
-    private final byte[] copy = new byte[ParityLayout.DATAGRAM_LIMIT];
-    private final byte[] sum = new byte[ParityLayout.DATAGRAM_LIMIT];
-    private final DataHeaderFlyweight headerSum = new DataHeaderFlyweight(new UnsafeBuffer(sum));
+    private final DataHeaderFlyweight sum =
+            new DataHeaderFlyweight(ByteBuffer.allocateDirect(ParityLayout.DATAGRAM_LIMIT));
     private int groupLength;
     private int count;
     private int length;
@@ -55,8 +52,7 @@ final class ParityEncoder {
         if (count == 0) {
             parity.putBytes(0, buffer, offset, HEADER_LENGTH);
         }
-        buffer.getBytes(offset, copy, 0, datagramLength);
-        ParityLayout.xor(sum, copy, datagramLength);
+        ParityLayout.xor(sum, buffer, offset, datagramLength);
         count++;
         length = Math.max(length, datagramLength);
         lengths ^= datagramLength;
@@ -71,7 +67,7 @@ final class ParityEncoder {
      * @param mayBeShort whether the receiver knows the short form. That form has no room for padding and reserved values.
      */
     ByteBuffer finish(final boolean mayBeShort) {
-        final boolean isShort = mayBeShort && !hasPadding && headerSum.reservedValue() == 0;
+        final boolean isShort = mayBeShort && !hasPadding && sum.reservedValue() == 0;
         final int omittedLength = isShort ? HEADER_LENGTH : 0;
         final int parityLength = ParityLayout.DATA_OFFSET + length - omittedLength;
         parity.version(HeaderFlyweight.CURRENT_VERSION)
@@ -80,15 +76,15 @@ final class ParityEncoder {
         parity.putShort(ParityLayout.COUNT_OFFSET, (short) count, LITTLE_ENDIAN);
         parity.putShort(ParityLayout.LENGTH_OFFSET, (short) lengths, LITTLE_ENDIAN);
         if (isShort) {
-            parity.flags(headerSum.flags());
+            parity.flags(sum.flags());
             parity.putShort(
                     ParityLayout.SPAN_OFFSET, (short) (spanLength / ParityLayout.SHORT_SPAN_UNIT), LITTLE_ENDIAN);
-            parity.putShort(ParityLayout.SHORT_FRAME_LENGTH_OFFSET, (short) headerSum.frameLength(), LITTLE_ENDIAN);
+            parity.putShort(ParityLayout.SHORT_FRAME_LENGTH_OFFSET, (short) sum.frameLength(), LITTLE_ENDIAN);
         } else {
             parity.putInt(ParityLayout.SPAN_OFFSET, spanLength, LITTLE_ENDIAN);
         }
         parity.putBytes(ParityLayout.DATA_OFFSET, sum, omittedLength, length - omittedLength);
-        Arrays.fill(sum, 0, length, (byte) 0);
+        sum.setMemory(0, length, (byte) 0);
         count = 0;
         length = 0;
         lengths = 0;

@@ -1,6 +1,11 @@
 package io.venation.aeron;
 
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.venation.nativehash.NativeLibrary;
+import io.venation.nativehash.internal.Xor;
+import java.util.Objects;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Lays out a parity datagram: the XOR of consecutive datagrams of one stream. With it, the receiver rebuilds one lost
@@ -54,10 +59,20 @@ final class ParityLayout {
         return frameType == TYPE || frameType == SHORT_TYPE;
     }
 
-    /** Combines bytes of a source into a target. The JVM compiles this loop to vector instructions. */
-    static void xor(final byte[] target, final byte[] source, final int length) {
-        for (int i = 0; i < length; i++) {
-            target[i] ^= source[i];
+    /** Combines bytes of a source into the start of a target. */
+    static void xor(final UnsafeBuffer target, final DirectBuffer source, final int offset, final int length) {
+        Objects.checkFromIndexSize(0, length, target.capacity());
+        Objects.checkFromIndexSize(offset, length, source.capacity());
+        if (NativeLibrary.isAvailable() && target.byteArray() == null && source.byteArray() == null) {
+            Xor.into(target.addressOffset(), source.addressOffset() + offset, length);
+            return;
+        }
+        int i = 0;
+        for (; i <= length - Long.BYTES; i += Long.BYTES) {
+            target.putLong(i, target.getLong(i) ^ source.getLong(offset + i));
+        }
+        for (; i < length; i++) {
+            target.putByte(i, (byte) (target.getByte(i) ^ source.getByte(offset + i)));
         }
     }
 }

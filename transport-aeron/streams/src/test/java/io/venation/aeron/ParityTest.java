@@ -73,6 +73,32 @@ final class ParityTest {
         }
     }
 
+    /** Only direct buffers take the native code. */
+    @Test
+    void shouldCombineDirectAndHeapBytesAlike() {
+        final Random random = new Random(8);
+        for (int length = 0; length < 200; length++) {
+            final byte[] source = new byte[3 + length];
+            final byte[] expected = new byte[length + 1];
+            random.nextBytes(source);
+            random.nextBytes(expected);
+            final UnsafeBuffer heap = new UnsafeBuffer(expected.clone());
+            final UnsafeBuffer direct =
+                    new UnsafeBuffer(ByteBuffer.allocateDirect(length + 1).put(expected));
+            for (int i = 0; i < length; i++) {
+                expected[i] ^= source[3 + i];
+            }
+            ParityLayout.xor(heap, new UnsafeBuffer(source), 3, length);
+            ParityLayout.xor(
+                    direct,
+                    new UnsafeBuffer(ByteBuffer.allocateDirect(3 + length).put(source)),
+                    3,
+                    length);
+            assertEquals(new UnsafeBuffer(expected), heap);
+            assertEquals(heap, direct);
+        }
+    }
+
     @Test
     void shouldUseTheLongFormForReservedValuesAndPadding() {
         final Random random = new Random(5);

@@ -1,9 +1,10 @@
-/* The JNI functions of the package internal. The kernel checks all addresses that they receive, except that of the futex words. */
+/* The JNI functions of the package internal. */
 #define _GNU_SOURCE
 #include <jni.h>
 #include <sys/socket.h>
 
 #include "futex.h"
+#include "xor.h"
 
 #define ENTRY(name) Java_io_venation_nativehash_internal_##name
 #define UNUSED (void)environment, (void)type
@@ -24,6 +25,12 @@ JNIEXPORT void JNICALL ENTRY(Futex_wakeWord)(JNIEnv *environment, jclass type, j
 {
     UNUSED;
     futex_wake((uint64_t)address);
+}
+
+JNIEXPORT void JNICALL ENTRY(Xor_into)(JNIEnv *environment, jclass type, jlong target, jlong source, jint length)
+{
+    UNUSED;
+    xor_into((uint8_t *)(uintptr_t)target, (const uint8_t *)(uintptr_t)source, length);
 }
 
 _Static_assert(sizeof(struct mmsghdr) == 64 && sizeof(struct cmsghdr) == 16, "the layouts that the callers of Sockets write");
