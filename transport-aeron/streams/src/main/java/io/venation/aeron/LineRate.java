@@ -69,6 +69,7 @@ final class LineRate {
     private static final int SILENT_ROUNDS = 4;
     private static final int MEMORY_ROUNDS = 14;
     private static final int REPORTS = 64;
+    private static final int QUEUE_SAMPLES = 3;
     private static final long SHORTEST_ROUND_NS = TimeUnit.MILLISECONDS.toNanos(40);
     /** Shortest time over which a rate is measured. After the start, it is a round trip. */
     private static final long START_SPAN_NS = TimeUnit.MILLISECONDS.toNanos(15);
@@ -149,7 +150,10 @@ final class LineRate {
     private long roundTripNs = FIRST_ROUND_TRIP_NS;
     private long nextRoundTripNs = Long.MAX_VALUE;
     private long roundTripEndNs;
-    private long lastRoundTripNs;
+    /** The last measured round trips. A queue prolongs all of them, but a thread that waits for the processor only some. */
+    private final long[] lastRoundTripsNs = new long[QUEUE_SAMPLES];
+
+    private int roundTripIndex;
     private boolean isRoundTripKnown;
 
     /**
@@ -220,7 +224,10 @@ final class LineRate {
             nextRoundTripNs = Long.MAX_VALUE;
             roundTripEndNs = nowNs + ROUND_TRIP_MEMORY_NS;
         }
-        lastRoundTripNs = measuredNs;
+        if (measuredNs != lastRoundTripsNs[roundTripIndex]) { // reports repeat the last one
+            roundTripIndex = (roundTripIndex + 1) % QUEUE_SAMPLES;
+            lastRoundTripsNs[roundTripIndex] = measuredNs;
+        }
         nextRoundTripNs = Math.min(nextRoundTripNs, measuredNs);
         roundTripNs = isRoundTripKnown ? Math.min(roundTripNs, measuredNs) : measuredNs;
         isRoundTripKnown = true;
@@ -292,7 +299,8 @@ final class LineRate {
         final boolean isCrowded = hasQueue && share < CROWDED_SHARE * usualShare;
         fullRounds = sentBytes > 4 * LEAST_BURST && share < FULL_SHARE ? fullRounds + 1 : 0;
         // Without a queue, the receiver may only have been late to read what has arrived.
-        final boolean isFull = fullRounds > (hasQueue ? 0 : 1);
+        // If a full line has delivered so little of a round, the rest has made a long queue.
+        final boolean isFull = fullRounds > (hasQueue(LONG_QUEUE_SHARE) ? 0 : 1);
         // If the application had too little to send in the last round, little arrives in this one.
         if (isBusy && wasBusy && (phase == Phase.START ? isFull : isCrowded)) {
             Arrays.fill(rates, 0); // what arrived before does not fit on the line any more
@@ -313,9 +321,13 @@ final class LineRate {
         beginRound(nowNs);
     }
 
-    /** Returns whether the last round trip was longer than the shortest one by more than this share of it. */
+    /** Returns whether the last round trips were longer than the shortest one by more than this share of it. */
     private boolean hasQueue(final double share) {
-        return lastRoundTripNs - roundTripNs > Math.max(share * roundTripNs, SHORTEST_QUEUE_NS);
+        long shortestNs = Long.MAX_VALUE;
+        for (final long measuredNs : lastRoundTripsNs) {
+            shortestNs = Math.min(shortestNs, measuredNs);
+        }
+        return shortestNs - roundTripNs > Math.max(share * roundTripNs, SHORTEST_QUEUE_NS);
     }
 
     private void beginRound(final long nowNs) {

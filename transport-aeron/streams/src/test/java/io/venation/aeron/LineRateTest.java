@@ -61,6 +61,20 @@ final class LineRateTest {
         }
     }
 
+    /** The first seconds of a process look like this. The stream must not take late threads for a full line. */
+    @Test
+    void shouldStartQuicklyBetweenBusyMachines() {
+        int slowCount = 0;
+        for (int seed = 1; seed <= 40; seed++) {
+            final SimulatedLine line = new SimulatedLine(400, 40, 40, 0.001, seed);
+            final Flow flow = line.addBusy(40);
+            flow.latenessNs = 24 * SimulatedLine.MS;
+            line.run(1_500);
+            slowCount += flow.rate.bandwidth() * 8_000 < 250 ? 1 : 0;
+        }
+        assertTrue(slowCount <= 4, "slow starts: " + slowCount);
+    }
+
     @Test
     void shouldLeaveTheQueueShort() {
         final SimulatedLine line = new SimulatedLine(100, 40, 40, 0, 1);

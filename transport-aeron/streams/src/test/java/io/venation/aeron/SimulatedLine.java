@@ -75,6 +75,9 @@ final class SimulatedLine {
         /** The receiver's clock is ahead by this time. */
         long clockOffsetNs;
 
+        /** After the first one, round trips seem longer by up to this time, because an end waits for the processor. */
+        long latenessNs;
+
         private Flow(final long pauseNs, final long waitNs) {
             this.pauseNs = pauseNs;
             this.waitNs = waitNs;
@@ -128,7 +131,11 @@ final class SimulatedLine {
             }
             if (nowNs >= nextReportNs) {
                 nextReportNs = nowNs + 10 * MS;
-                final long roundTripNs = 2 * delayNs + Math.max(0, freeNs - nowNs) + random.nextLong(JITTER_NS);
+                final boolean isLate = latenessNs > 0 && nowNs > 2 * delayNs;
+                final long roundTripNs = 2 * delayNs
+                        + Math.max(0, freeNs - nowNs)
+                        + random.nextLong(JITTER_NS)
+                        + (isLate ? random.nextLong(latenessNs / 2, latenessNs) : 0);
                 if (!isCut) {
                     reports.add(new Report(nowNs + delayNs, arrivedBytes, arrivedNs, highestPosition, roundTripNs));
                 }

@@ -1,7 +1,5 @@
 package io.venation.cli.internal.command.link;
 
-import java.util.concurrent.locks.LockSupport;
-import java.nio.channels.SeekableByteChannel;
 import io.venation.cli.CommandFailure;
 import io.venation.cli.Json;
 import io.venation.cli.internal.option.StorageCommand;
@@ -15,11 +13,13 @@ import io.venation.link.LinkWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -49,7 +49,8 @@ final class ByteWriting {
         try (LinkWriter writer = LinkWriter.open(directory, command.kernels(), acknowledgement, retention);
                 AgentRunner commit =
                         new AgentRunner(new SleepingIdleStrategy(RETRY_NS), error -> {}, null, writer.commit())) {
-            committer = AgentRunner.startOnThread(commit, Thread.ofPlatform().daemon().factory());
+            committer = AgentRunner.startOnThread(
+                    commit, Thread.ofPlatform().daemon().factory());
             copy(writer);
             awaitAcknowledged(writer);
             writer.control().requireInPlace();

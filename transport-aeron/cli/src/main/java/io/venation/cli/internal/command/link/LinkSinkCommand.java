@@ -14,7 +14,6 @@ import io.venation.cli.internal.option.ReceivePortOption;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.ServeRunner;
 import io.venation.cli.internal.process.Signals;
-import io.venation.host.LowPriority;
 import io.venation.journal.PeerStatus;
 import io.venation.link.LinkSink;
 import io.venation.link.LinkSource;
@@ -159,7 +158,6 @@ public final class LinkSinkCommand extends StorageCommand {
         final KeyDirectory keys = network.keys(address, "read and change the stream");
         receivePort.requireFree();
         Signals.defer();
-        LowPriority.lowerCompiler();
         try (EmbeddedDriver driver = EmbeddedDriver.launch();
                 NodeConnections nodes = NetworkOption.connections(driver, keys);
                 PageServer page = pageOption.openLink(directories, names, new CounterMetrics(driver.aeron()))) {

@@ -14,7 +14,6 @@ import io.venation.cli.internal.option.NetworkOption;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.ServeRunner;
 import io.venation.cli.internal.process.Signals;
-import io.venation.host.LowPriority;
 import io.venation.link.LinkSource;
 import io.venation.security.KeyDirectory;
 import io.venation.session.NodeConnections;
@@ -75,7 +74,6 @@ public final class LinkSourceCommand extends StorageCommand {
         final KeyDirectory keys = network.keys(listen, "read all of it");
         final SessionEndpoint endpoint = listen.toListen();
         Signals.defer();
-        LowPriority.lowerCompiler();
         try (EmbeddedDriver driver = EmbeddedDriver.launch(line.options(), EmbeddedDriver.LOCAL_SILENCE_NS);
                 NodeConnections nodes = NetworkOption.connections(driver, keys);
                 PageServer page = pageOption.openLink(
