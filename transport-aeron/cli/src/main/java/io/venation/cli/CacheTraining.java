@@ -1,5 +1,13 @@
 package io.venation.cli;
 
+import java.util.stream.Stream;
+import java.util.concurrent.TimeUnit;
+import java.util.SplittableRandom;
+import io.venation.link.LinkWriter;
+import io.venation.link.Acknowledgement;
+import io.venation.journal.Retention;
+import io.venation.hashing.Kernels;
+import io.venation.frame.LatticeFrame;
 import io.venation.cli.internal.text.CommandMetrics;
 import io.venation.cli.internal.text.NodeStatusText;
 import io.venation.host.Invitation;
@@ -32,6 +40,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class CacheTraining {
     private static final String NODE = "self";
+    private static final String STREAM = "journal";
+    /** The first tenth of them are written one at a time. */
+    private static final int FRAME_COUNT = 4_000;
     /** Enough for the JVM to learn how signatures work. Otherwise a new node takes 3 times as long for each message. */
     private static final int SIGNATURE_COUNT = 1_000;
 
@@ -44,7 +55,7 @@ final class CacheTraining {
 
     /**
      * Prints the help, and hashes a file. With a second directory, does the work of a network instead: signs data, exchanges
-     * messages between three nodes, changes a ledger, copies a store, and sends the first directory from this process to itself, with the encryption
+     * messages between three nodes, changes a ledger, copies a store and a journal, and sends the first directory from this process to itself, with the encryption
      * and the small datagrams of a long line. Without OpenSSL and libgcrypt, the JVM needs a profile of AES-GCM: otherwise it takes
      * most of the processor time of the first seconds of a transfer. Then it ends the JVM.
      *
@@ -66,12 +77,14 @@ final class CacheTraining {
                 keyDirectory.key().id(),
                 List.of(
                         new Permission(Permission.Kind.SEND, directory.toString()),
-                        new Permission(Permission.Kind.STORE_READ, "")),
+                        new Permission(Permission.Kind.STORE_READ, ""),
+new Permission(Permission.Kind.READ, STREAM)),
                 address);
         keyDirectory.changeTrusted(trusted -> trusted.with(self));
         sign(keyDirectory.key());
         tell(directory);
         sync(args[0], directory, keys);
+        link(directory, keys);
         Thread.ofPlatform()
                 .daemon()
                 .start(() -> System.exit(run("send", args[0], "--to", NODE, "--mtu", "1440", "--keys", keys)));
@@ -93,22 +106,45 @@ final class CacheTraining {
         final String source = directory.resolve("source").toString();
         final String address = "127.0.0.1:" + freePort();
         run("store", "put", content, "--store", source);
-        Thread.ofPlatform()
-                .daemon()
-                .start(() -> run(
-                        "store",
-                        "serve",
-                        "--store",
-                        source,
-                        "--listen",
-                        address,
-                        "--keys",
-                        keys,
-                        "--page",
-                        "0",
-                        "--mtu",
-                        "1440"));
+        start("store", "serve", "--store", source, "--listen", address, "--keys", keys);
         run("snapshot", "sync", address, directory.resolve("copy").toString(), "--keys", keys);
+    }
+
+    /** Writes a journal, and waits until a sink has it. Source and sink run until the JVM ends. */
+    private static void link(final Path directory, final String keys) throws IOException {
+        final Path journal = directory.resolve(STREAM);
+        final String copy = directory.resolve("replica").toString();
+        final String address = "127.0.0.1:" + freePort();
+        final byte[] payload = new byte[LatticeFrame.LENGTH];
+        new SplittableRandom(FRAME_COUNT).nextBytes(payload);
+        try (LinkWriter writer =
+                LinkWriter.open(journal, Kernels.select(), new Acknowledgement.Replicated(1), Retention.ALL)) {
+            start("link", "source", journal.toString(), "--listen=" + address, "--keys=" + keys, "--parity=20");
+            start("link", "sink", address, copy, "--keys=" + keys);
+            for (int i = 0; i < FRAME_COUNT; i++) {
+                writer.offer(new UnsafeBuffer(payload), 0, payload.length);
+                if (i < FRAME_COUNT / 10 || i == FRAME_COUNT - 1) {
+                    awaitCopy(writer);
+                }
+            }
+        }
+    }
+
+    private static void awaitCopy(final LinkWriter writer) throws IOException {
+        final long deadlineNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        while (writer.acknowledged() < writer.control().written()) {
+            if (System.nanoTime() - deadlineNs > 0) {
+                throw new IOException("the sink has not copied the journal");
+            }
+            writer.commit().doWork();
+            writer.control().awaitReplicated(1, writer.acknowledged(), TimeUnit.MILLISECONDS.toNanos(10));
+        }
+    }
+
+    /** Starts a server with the datagrams of Ethernet, and without a page. */
+    private static void start(final String... words) {
+        final String[] all = Stream.concat(Stream.of(words), Stream.of("--page=0", "--mtu=1440")).toArray(String[]::new);
+        Thread.ofPlatform().daemon().start(() -> run(all));
     }
 
     /** Lets three nodes exchange messages. */
