@@ -191,7 +191,8 @@ final class ImageLine {
                 arrivedNs,
                 roundTripNs,
                 firstTermId + (int) (highestPosition >>> termBits),
-                (int) highestPosition & (1 << termBits) - 1);
+                (int) highestPosition & (1 << termBits) - 1,
+ LineReport.SHORT_PARITY | (endpoint.receivesBatches() ? LineReport.FILLER : 0));
         return statusBytes;
     }
 

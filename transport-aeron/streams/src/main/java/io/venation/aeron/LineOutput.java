@@ -25,6 +25,7 @@ final class LineOutput {
     private final int overhead;
     private final UnsafeBuffer term = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer datagram = new UnsafeBuffer(0, 0);
+    private final UnsafeBuffer filled = new UnsafeBuffer(ByteBuffer.allocateDirect(ZeroTail.DATAGRAM_LIMIT));
 
     /** The stream that has added the last datagram to {@link #batch}. */
     private PacedFlow batchFlow;
@@ -67,15 +68,23 @@ final class LineOutput {
             }
             datagram.wrap(frames, offset, length);
             final int trimmedLength = ZeroTail.trimmedLength(datagram, length);
-            final int room = batch.room(trimmedLength + overhead);
+            final boolean isFilled = trimmedLength == length && shouldFill(offset, length, flow);
+            final int room = batch.room((isFilled ? flow.mtu() : trimmedLength) + overhead);
             if (room == 0) {
                 return false;
             }
             final ParityEncoder parity = length <= ParityLayout.DATAGRAM_LIMIT ? flow.parity() : null;
-            final int count = trimmedLength == spanLength
+            final int count = trimmedLength == spanLength && !isFilled
                     ? equalCount(offset, end, length, parity == null ? room : Math.min(room, parity.room()))
                     : 1;
-            add(frames, offset, trimmedLength, count, flow);
+            if (isFilled) {
+                filled.putBytes(0, term, offset, length);
+                filled.setMemory(length, flow.mtu() - length, (byte) 0);
+                add(filled.byteBuffer(), 0, flow.mtu(), 1, flow);
+            } else {
+                add(frames, offset, trimmedLength, count, flow);
+            }
+            flow.onSent(trimmedLength, count);
             flow.onAdded(termPosition + offset, spanLength, count, length - trimmedLength);
             if (parity != null) {
                 for (int i = 0; i < count; i++) {
@@ -113,6 +122,15 @@ final class LineOutput {
         }
     }
 
+    /** Returns whether a datagram is one frame that lacks at most a quarter of the MTU, and whether its stream fills such datagrams. */
+    private boolean shouldFill(final int offset, final int length, final PacedFlow flow) {
+        return flow.fillsDatagrams()
+                && flow.mtu() <= filled.capacity()
+                && length < flow.mtu()
+                && length >= flow.mtu() - flow.mtu() / 4
+                && alignedLength(offset) == length;
+    }
+
     private boolean addTrimmed(final ByteBuffer message, final PacedFlow flow) {
         datagram.wrap(message, message.position(), message.remaining());
         final int length = ZeroTail.trimmedLength(datagram, message.remaining());
@@ -120,6 +138,7 @@ final class LineOutput {
             return false;
         }
         add(message, message.position(), length, 1, flow);
+        flow.onSent(length, 1);
         return true;
     }
 
@@ -133,7 +152,6 @@ final class LineOutput {
             batch.added(count * (length + overhead));
         }
         batchFlow = flow;
-        flow.onSent(length, count);
     }
 
     /** Returns the length of the frames from an offset on that fit one datagram, and sets {@link #spanLength}. */

@@ -39,6 +39,8 @@ final class LineReport {
 
     /** Feature: the receiver knows the short form of {@link ParityLayout}. */
     static final int SHORT_PARITY = 1;
+    /** Feature: the receiver removes zeros that follow the only frame of a datagram. Neither end counts them. */
+    static final int FILLER = 2;
 
     /** Both ends add this to the length of each datagram: the headers of IPv4, UDP and the encryption, also on open lines. */
     static final int PACKET_OVERHEAD = 28 + DatagramLayout.OVERHEAD;
@@ -51,12 +53,13 @@ final class LineReport {
             final long arrivedNs,
             final long roundTripNs,
             final int termId,
-            final int termOffset) {
+            final int termOffset,
+            final int features) {
         message.putLong(ARRIVED_BYTES_OFFSET, arrivedBytes, ByteOrder.LITTLE_ENDIAN);
         message.putLong(ARRIVED_NS_OFFSET, arrivedNs, ByteOrder.LITTLE_ENDIAN);
         message.putLong(ROUND_TRIP_NS_OFFSET, roundTripNs, ByteOrder.LITTLE_ENDIAN);
         message.putInt(TERM_ID_OFFSET, termId, ByteOrder.LITTLE_ENDIAN);
         message.putInt(TERM_OFFSET_OFFSET, termOffset, ByteOrder.LITTLE_ENDIAN);
-        message.putInt(FEATURES_OFFSET, SHORT_PARITY, ByteOrder.LITTLE_ENDIAN);
+        message.putInt(FEATURES_OFFSET, features, ByteOrder.LITTLE_ENDIAN);
     }
 }

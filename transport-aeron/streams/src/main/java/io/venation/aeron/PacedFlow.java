@@ -1,5 +1,6 @@
 package io.venation.aeron;
 
+import java.util.concurrent.TimeUnit;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.UnicastFlowControl;
@@ -25,6 +26,11 @@ final class PacedFlow extends UnicastFlowControl {
     /** Aeron passes so many bytes of frames in one turn. The driver receives twice as much in its next turn, so it keeps up. */
     private static final int RUN_LENGTH = 96 * 1024;
 
+    /** Filler costs 2 % of a line. From 400 Mbit/s on a short line, the processors are more likely to limit the stream. */
+    private static final double FILLER_RATE = 0.05;
+
+    private static final long FILLER_ROUND_TRIP_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
     private static final int PART_BITS = 10;
     private static final int PART_COUNT = 1 << PART_BITS;
 
@@ -47,6 +53,7 @@ final class PacedFlow extends UnicastFlowControl {
     private ParityStrength strength;
 
     private boolean acceptsShortParity;
+    private boolean fillsDatagrams;
     /** Another publication can copy the MTU of one with a tag, so Aeron must keep the true value. */
     private boolean hasTag;
     /** 0 until the stream has announced itself through {@link PacedSendEndpoint#send}. */
@@ -135,8 +142,10 @@ final class PacedFlow extends UnicastFlowControl {
                 DriverInternals.setRunLength(publication, RUN_LENGTH);
             }
         }
-        acceptsShortParity = length >= LineReport.END
-                && (message.getInt(LineReport.FEATURES_OFFSET, ByteOrder.LITTLE_ENDIAN) & LineReport.SHORT_PARITY) != 0;
+        chooseFormat(
+                length >= LineReport.END ? message.getInt(LineReport.FEATURES_OFFSET, ByteOrder.LITTLE_ENDIAN) : 0,
+                rate.roundTripNs(),
+                rate.bandwidth());
         setParity(strength == null ? options.parity() : strength.groupLength(newCount, repairCount));
         arrivedPosition = Math.max(
                 arrivedPosition,
@@ -173,6 +182,20 @@ final class PacedFlow extends UnicastFlowControl {
         } else {
             parity.groupLength(groupLength);
         }
+    }
+
+    /** Chooses among the features of the receiver. The bandwidth is in bytes per nanosecond. */
+    void chooseFormat(final int features, final long roundTripNs, final double bandwidth) {
+        acceptsShortParity = (features & LineReport.SHORT_PARITY) != 0;
+        fillsDatagrams = (features & LineReport.FILLER) != 0
+                && options.bytesPerSecond() == LineOptions.NO_LIMIT
+                && roundTripNs <= FILLER_ROUND_TRIP_NS
+                && bandwidth >= FILLER_RATE;
+    }
+
+    /** Returns whether zeros should extend nearly full datagrams to the MTU, so that they do not end a {@link DatagramBatch}. */
+    boolean fillsDatagrams() {
+        return fillsDatagrams;
     }
 
     boolean acceptsShortParity() {

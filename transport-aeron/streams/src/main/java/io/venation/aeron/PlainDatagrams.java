@@ -18,6 +18,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>It merges only datagrams that consist of one whole frame of data each, have one source and key, and follow all received data of their
  * image. So a merged datagram has the same effect as its parts, and any sender could have sent it as it is.
  *
+ * <p>It also removes the {@linkplain LineReport#FILLER filler} of a datagram.
+ *
  * <p>One thread: the driver's receiver. Allocates nothing.
  */
 final class PlainDatagrams {
@@ -94,7 +96,8 @@ final class PlainDatagrams {
                 end++;
             }
         }
-        final int length = Math.min(offsets[end] - offset, buffer.capacity());
+        final int endOffset = isOneFrame(end - 1) ? offsets[end - 1] + firstLength(end - 1) : offsets[end];
+        final int length = Math.min(endOffset - offset, buffer.capacity());
         buffer.clear().put(0, bytes, offset, length).position(length);
         takenCount = end - firstIndex;
         firstIndex = end;
@@ -110,14 +113,25 @@ final class PlainDatagrams {
         return takenCount;
     }
 
+    /** Returns whether a datagram is one whole frame of data, with or without filler. No frame has the length 0, with which filler begins. */
     private boolean isOneFrame(final int index) {
         final int offset = offsets[index];
         final int length = offsets[index + 1] - offset;
-        return length > DataHeaderFlyweight.HEADER_LENGTH
-                && FrameDescriptor.frameVersion(frames, offset) == HeaderFlyweight.CURRENT_VERSION
-                && FrameDescriptor.frameType(frames, offset) == HeaderFlyweight.HDR_TYPE_DATA
-                && BitUtil.align(DataHeaderFlyweight.fragmentLength(frames, offset), FrameDescriptor.FRAME_ALIGNMENT)
-                        == length;
+        if (length <= DataHeaderFlyweight.HEADER_LENGTH
+                || FrameDescriptor.frameVersion(frames, offset) != HeaderFlyweight.CURRENT_VERSION
+                || FrameDescriptor.frameType(frames, offset) != HeaderFlyweight.HDR_TYPE_DATA) {
+            return false;
+        }
+        final int frameLength = firstLength(index);
+        return frameLength == length
+                || (frameLength > 0
+                        && frameLength <= length - FrameDescriptor.FRAME_ALIGNMENT
+                        && frames.getInt(offset + frameLength) == 0);
+    }
+
+    private int firstLength(final int index) {
+        return BitUtil.align(
+                DataHeaderFlyweight.fragmentLength(frames, offsets[index]), FrameDescriptor.FRAME_ALIGNMENT);
     }
 
     /** Returns whether a datagram directly follows the one before it, in the same term. */
@@ -126,6 +140,7 @@ final class PlainDatagrams {
         final int last = offsets[index - 1];
         final int offset = offsets[index];
         return sources[index] == sources[index - 1]
+                && firstLength(index - 1) == offset - last
                 && isOneFrame(index)
                 && difference(last, offset, DataHeaderFlyweight.TERM_OFFSET_FIELD_OFFSET) == offset - last
                 && difference(last, offset, DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET) == 0

@@ -346,7 +346,7 @@ final class LineEndsTest {
                 .consumptionTermId(termId)
                 .consumptionTermOffset(termOffset)
                 .receiverWindowLength(windowLength);
-        LineReport.write(status, 0, 0, ROUND_TRIP_NS, termId, termOffset);
+        LineReport.write(status, 0, 0, ROUND_TRIP_NS, termId, termOffset, 0);
         return bytes;
     }
 

@@ -76,7 +76,7 @@ final class LineOutputTest {
                 .streamId(1)
                 .consumptionTermId(publication.initialTermId())
                 .receiverWindowLength(TERM_LENGTH / 2);
-        LineReport.write(status, 0, 0, 0, publication.initialTermId(), 0);
+        LineReport.write(status, 0, 0, 0, publication.initialTermId(), 0, LineReport.SHORT_PARITY);
         receiver.send(report.limit(length), sender);
     }
 
@@ -155,9 +155,11 @@ final class LineOutputTest {
         } while (received.headerType() != ParityLayout.SHORT_TYPE);
     }
 
-    /** Aeron passes the same frames again after each refusal. */
-    @Test
-    void shouldSendEachDatagramOnceIfTheSocketIsFullWithinARun() throws IOException {
+    /** The socket is often full within a run. Aeron then passes the same frames again. */
+    @ParameterizedTest
+    @CsvSource({"3, 1, 1000, 1440", "1, 1, 1000, 1216", "3, 80, 1000, 1216", "3, 1, 100, 1216"})
+    void shouldSendEachDatagramOnceAndFillThemOnlyOnAFastLocalLine(
+            final int features, final long roundTripMs, final int megabits, final int shortestLength) throws IOException {
         final ByteBuffer term = ByteBuffer.allocateDirect(200 * MTU);
         int end = 0;
         for (int i = 0; i < 200; i++) {
@@ -170,11 +172,18 @@ final class LineOutputTest {
         final PacedFlow flow = new PacedFlow(null, new LineOptions(LineOptions.NO_LIMIT, 0), null);
         flow.onOwnSetup(new SetupFlyweight(ByteBuffer.allocate(SetupFlyweight.HEADER_LENGTH)).mtuLength(MTU));
         flow.beginPacing(0);
+        flow.chooseFormat(features, roundTripMs * 1_000_000, megabits / 8_000.0);
         final ByteBuffer sent = ByteBuffer.allocate(end);
         try (DatagramChannel unconnected = DatagramChannel.open()) { // each datagram takes the function below
             final DatagramBatch batch = new DatagramBatch(unconnected, datagram -> {
                 final int length = random.nextInt(4) == 0 ? 0 : datagram.remaining();
-                sent.put(datagram.slice(datagram.position(), length));
+                if (length > 0) {
+                    final ByteBuffer copy = ByteBuffer.allocate(length).put(datagram);
+                    final int frameLength = new DataHeaderFlyweight(copy).frameLength();
+                    assertEquals(Math.max(frameLength, shortestLength), length);
+                    assertEquals(ByteBuffer.allocate(length - frameLength), copy.position(frameLength));
+                    sent.put(copy.slice(0, frameLength));
+                }
                 return length;
             });
             final LineOutput output = new LineOutput(batch, null);

@@ -33,7 +33,7 @@ final class PlainDatagramsTest {
         "trimmed, 2 1 1",
         "heartbeat, 2 1 1",
         "repair, 1 1 1 1",
-        "capacity, 3 1"
+        "capacity, 3 1", "filler, 3 1"
     })
     void shouldMergeOnlyWholeFramesThatContinueAStream(final String difference, final String counts)
             throws IOException {
@@ -46,7 +46,7 @@ final class PlainDatagramsTest {
             final ByteBuffer sent = ByteBuffer.allocate(4 * LENGTH);
             for (int i = 0; i < 4; i++) {
                 final ByteBuffer datagram = frame(i, i == 2 ? difference : "");
-                sent.put(i * LENGTH, datagram, 0, LENGTH);
+                sent.put(datagram.slice(0, i == 2 && difference.equals("filler") ? LENGTH / 2 : LENGTH));
                 (i == 2 && difference.equals("source") ? stranger : sender).send(datagram, receiver.getLocalAddress());
             }
             final PlainDatagrams plain = new PlainDatagrams(null, (_, _) -> !difference.equals("repair"));
@@ -63,7 +63,7 @@ final class PlainDatagramsTest {
                 taken.add(Integer.toString(plain.takenCount()));
             }
             assertEquals(counts, String.join(" ", taken));
-            assertEquals(sent, received.flip());
+            assertEquals(sent.flip(), received.flip());
         }
     }
 
@@ -82,6 +82,7 @@ final class PlainDatagramsTest {
             case "padding" -> frame.headerType(HeaderFlyweight.HDR_TYPE_PAD);
             case "trimmed" -> frame.frameLength(2 * LENGTH);
             case "heartbeat" -> frame.frameLength(0);
+            case "filler" -> frame.frameLength(LENGTH / 2);
             default -> {}
         }
         return bytes;
