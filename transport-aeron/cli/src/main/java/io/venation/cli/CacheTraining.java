@@ -1,22 +1,19 @@
 package io.venation.cli;
 
-import java.util.stream.Stream;
-import java.util.concurrent.TimeUnit;
-import java.util.SplittableRandom;
-import io.venation.link.LinkWriter;
-import io.venation.link.Acknowledgement;
-import io.venation.journal.Retention;
-import io.venation.hashing.Kernels;
-import io.venation.frame.LatticeFrame;
 import io.venation.cli.internal.text.CommandMetrics;
 import io.venation.cli.internal.text.NodeStatusText;
+import io.venation.frame.LatticeFrame;
+import io.venation.hashing.Kernels;
 import io.venation.host.Invitation;
 import io.venation.host.NodeContext;
 import io.venation.host.NodeDirectory;
 import io.venation.host.VenationNode;
+import io.venation.journal.Retention;
 import io.venation.ledger.Ledger;
 import io.venation.ledger.OrderedMap;
 import io.venation.ledger.Outcome;
+import io.venation.link.Acknowledgement;
+import io.venation.link.LinkWriter;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
 import io.venation.security.NodeKey;
@@ -31,7 +28,10 @@ import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -78,7 +78,7 @@ final class CacheTraining {
                 List.of(
                         new Permission(Permission.Kind.SEND, directory.toString()),
                         new Permission(Permission.Kind.STORE_READ, ""),
-new Permission(Permission.Kind.READ, STREAM)),
+                        new Permission(Permission.Kind.READ, STREAM)),
                 address);
         keyDirectory.changeTrusted(trusted -> trusted.with(self));
         sign(keyDirectory.key());
@@ -143,7 +143,8 @@ new Permission(Permission.Kind.READ, STREAM)),
 
     /** Starts a server with the datagrams of Ethernet, and without a page. */
     private static void start(final String... words) {
-        final String[] all = Stream.concat(Stream.of(words), Stream.of("--page=0", "--mtu=1440")).toArray(String[]::new);
+        final String[] all = Stream.concat(Stream.of(words), Stream.of("--page=0", "--mtu=1440"))
+                .toArray(String[]::new);
         Thread.ofPlatform().daemon().start(() -> run(all));
     }
 

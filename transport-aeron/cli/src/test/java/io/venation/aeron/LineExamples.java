@@ -27,7 +27,14 @@ public final class LineExamples {
                 .streamId(STREAM_ID)
                 .consumptionTermId(TERM_ID)
                 .receiverWindowLength(1 << 20);
-        LineReport.write(bytes, 240, 1_000_000_000, 80_000_000, TERM_ID, 2 * DATAGRAM_LENGTH, LineReport.SHORT_PARITY | LineReport.FILLER);
+        LineReport.write(
+                bytes,
+                240,
+                1_000_000_000,
+                80_000_000,
+                TERM_ID,
+                2 * DATAGRAM_LENGTH,
+                LineReport.SHORT_PARITY | LineReport.FILLER);
         return bytes.byteArray();
     }
 

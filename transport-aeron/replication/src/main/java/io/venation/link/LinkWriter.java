@@ -31,8 +31,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Writes to the journal of a byte stream. A {@link LinkSource} in any process sends it to other sites. For messages, use
  * {@link LinkMessageWriter}.
  *
- * <p>One thread offers frames. Another one runs {@link #commit()}, so that {@link #offer} never waits for the disk.
- * Allocates nothing between segments of the journal.
+ * <p>One thread offers frames. Another one runs {@link #commit()}, so that {@link #offer} waits for the disk only if that
+ * thread is four segments behind or has failed, at the first frame, and in a journal of format 1. Allocates nothing between segments of the journal.
  */
 public final class LinkWriter implements AutoCloseable {
     /** The largest number of bytes that one call of {@link #offerBytes} writes: 16 full frames. */

@@ -125,6 +125,12 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     }
 
     @Override
+    public void removeDestination(final int transportIndex) {
+        SocketWait.unwatch(destination(transportIndex).receiveDatagramChannel(), context);
+        super.removeDestination(transportIndex);
+    }
+
+    @Override
     public int incRefToStream(final int streamId) {
         return retired.onSubscriptions(streamId, super.incRefToStream(streamId));
     }

@@ -66,6 +66,10 @@ final class LineOutput {
             if (length == 0) {
                 return true; // a client has overwritten its frames
             }
+            final ParityEncoder parity = length <= ParityLayout.DATAGRAM_LIMIT ? flow.parity() : null;
+            if (parity == null && flow.parity() != null && !flow.parity().isEmpty()) {
+                addParity(flow); // a group has no holes, because the receiver computes the position of a lost datagram
+            }
             datagram.wrap(frames, offset, length);
             final int trimmedLength = ZeroTail.trimmedLength(datagram, length);
             final boolean isFilled = trimmedLength == length && shouldFill(offset, length, flow);
@@ -73,7 +77,6 @@ final class LineOutput {
             if (room == 0) {
                 return false;
             }
-            final ParityEncoder parity = length <= ParityLayout.DATAGRAM_LIMIT ? flow.parity() : null;
             final int count = trimmedLength == spanLength && !isFilled
                     ? equalCount(offset, end, length, parity == null ? room : Math.min(room, parity.room()))
                     : 1;

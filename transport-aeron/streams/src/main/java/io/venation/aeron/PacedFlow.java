@@ -1,6 +1,5 @@
 package io.venation.aeron;
 
-import java.util.concurrent.TimeUnit;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.UnicastFlowControl;
@@ -12,6 +11,7 @@ import io.aeron.protocol.StatusMessageFlyweight;
 import io.venation.security.DatagramPeer;
 import java.net.InetSocketAddress;
 import java.nio.ByteOrder;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;

@@ -35,6 +35,17 @@ final class SocketWait implements AutoCloseable {
         }
     }
 
+    /** Ends {@link #watch} for a socket that Aeron is about to close. */
+    static void unwatch(final DatagramChannel socket, final MediaDriver.Context context) {
+        if (context.sharedIdleStrategy() instanceof final DriverIdleStrategy driver) {
+            final SelectionKey key = socket.keyFor(driver.socketWait().sockets);
+            if (key != null) {
+                key.cancel();
+                release(context);
+            }
+        }
+    }
+
     /** Frees the ports of a driver's closed sockets, which its selector would keep until the next sleep. */
     static void release(final MediaDriver.Context context) {
         if (context.sharedIdleStrategy() instanceof final DriverIdleStrategy driver) {

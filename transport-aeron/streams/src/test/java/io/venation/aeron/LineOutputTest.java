@@ -129,6 +129,20 @@ final class LineOutputTest {
         assertEquals(length, next(type));
     }
 
+    /** Each message is a long datagram and a short one. */
+    @Test
+    void shouldEndAGroupBeforeADatagramThatIsTooLongForParity() throws Exception {
+        connect(4_096, 2, LineReport.END);
+        final int length = publication.maxPayloadLength() + 96;
+        for (int i = 0; i < 20; i++) { // more than the pacer's first burst, so that messages wait
+            offer(length);
+        }
+        for (int i = 0; i < 20; i++) {
+            next(ParityLayout.SHORT_TYPE);
+            assertEquals(1, received.getShort(ParityLayout.COUNT_OFFSET));
+        }
+    }
+
     @Test
     void shouldBeginAutomaticParityAfterALoss() throws Exception {
         connect(MTU, LineOptions.PARITY_AUTO, LineReport.END);
@@ -159,7 +173,8 @@ final class LineOutputTest {
     @ParameterizedTest
     @CsvSource({"3, 1, 1000, 1440", "1, 1, 1000, 1216", "3, 80, 1000, 1216", "3, 1, 100, 1216"})
     void shouldSendEachDatagramOnceAndFillThemOnlyOnAFastLocalLine(
-            final int features, final long roundTripMs, final int megabits, final int shortestLength) throws IOException {
+            final int features, final long roundTripMs, final int megabits, final int shortestLength)
+            throws IOException {
         final ByteBuffer term = ByteBuffer.allocateDirect(200 * MTU);
         int end = 0;
         for (int i = 0; i < 200; i++) {

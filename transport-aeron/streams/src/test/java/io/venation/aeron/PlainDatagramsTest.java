@@ -33,7 +33,8 @@ final class PlainDatagramsTest {
         "trimmed, 2 1 1",
         "heartbeat, 2 1 1",
         "repair, 1 1 1 1",
-        "capacity, 3 1", "filler, 3 1"
+        "capacity, 3 1",
+        "filler, 3 1"
     })
     void shouldMergeOnlyWholeFramesThatContinueAStream(final String difference, final String counts)
             throws IOException {

@@ -2,6 +2,7 @@ package io.venation.aeron;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.venation.transfer.Turns;
 import io.venation.tuning.Profile;
@@ -37,6 +38,28 @@ final class SocketWaitTest {
                 wait.wake();
                 Turns.rapidlyUntil(() -> taken.get() == offered.get());
             }
+        }
+    }
+
+    /** A driver without agents never sleeps in its selector. */
+    @Test
+    void shouldFreeThePortOfARemovedDestination() throws Exception {
+        final InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePort.find());
+        try (EmbeddedDriver driver = EmbeddedDriver.launch()) {
+            final Subscription subscription = driver.aeron().addSubscription("aeron:udp?control-mode=manual", 1);
+            final String destination = "aeron:udp?endpoint=127.0.0.1:" + address.getPort();
+            subscription.addDestination(destination);
+            Turns.until(() -> !subscription.localSocketAddresses().isEmpty());
+            subscription.removeDestination(destination);
+            Turns.until(() -> isFree(address));
+        }
+    }
+
+    private static boolean isFree(final SocketAddress address) {
+        try (DatagramChannel socket = DatagramChannel.open()) {
+            return socket.bind(address).isOpen();
+        } catch (final IOException e) {
+            return false;
         }
     }
 
