@@ -180,11 +180,11 @@ final class HostileReceiverTest {
                         .consumptionTermId(stream.publication.initialTermId())
                         .consumptionTermOffset(0)
                         .receiverWindowLength(32 * 1_024);
-                for (int offset = LineReport.OFFSET; offset < LineReport.END; offset += Long.BYTES) {
+                for (int offset = LineReport.OFFSET; offset < LineReport.FEATURES_OFFSET; offset += Long.BYTES) {
                     bytes.putLong(
                             offset, random.nextBoolean() ? random.nextLong() : numbers[random.nextInt(numbers.length)]);
                 }
-                stream.inject(bytes.clear());
+                stream.inject(bytes.clear().putInt(LineReport.FEATURES_OFFSET, random.nextInt()));
                 stream.publication.offer(message);
                 if (i % 50 == 0) {
                     other.send(1);
