@@ -67,7 +67,7 @@ final class JournalWatchTest {
         });
         while (!isAsleep(task) || !isInWait(thread)) {
             assertTrue(thread.isAlive(), "the thread has not slept");
-            Thread.yield();
+            Thread.onSpinWait();
         }
         return thread;
     }

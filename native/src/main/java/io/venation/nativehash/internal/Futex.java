@@ -46,9 +46,11 @@ public final class Futex {
      * @return false if this system cannot do that. It needs the native library, and Linux 5.16 for more than one word.
      */
     public boolean await(final long timeoutNs) {
-        final boolean hasWaited = NativeLibrary.isAvailable() && awaitWords(words.address(), count, timeoutNs);
-        Reference.reachabilityFence(words);
-        return hasWaited;
+        try {
+            return NativeLibrary.isAvailable() && awaitWords(words.address(), count, timeoutNs);
+        } finally {
+            Reference.reachabilityFence(words);
+        }
     }
 
     /**
