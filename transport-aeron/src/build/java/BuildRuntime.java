@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  */
 final class BuildRuntime {
     private static final String MODULES = "java.base,java.compiler,java.logging,java.management,java.naming,"
-            + "jdk.httpserver,jdk.incubator.vector,jdk.jfr,jdk.management,jdk.unsupported";
+            + "jdk.httpserver,jdk.incubator.vector,jdk.jfr,jdk.management,jdk.net,jdk.unsupported";
 
     private BuildRuntime() {}
 

@@ -7,7 +7,7 @@
                    xmlns:xi="http://www.w3.org/2001/XInclude"
                    package="io.venation.codec.security"
                    id="20"
-                   version="1"
+                   version="2"
                    semanticVersion="1"
                    description="TLS connection between two nodes"
                    byteOrder="littleEndian">
@@ -17,9 +17,11 @@
     <field name="clientId" id="1" type="uint64" description="random number of the client process, the same in all its connections to a listener"/>
     <field name="sender" id="2" type="uint32" description="under which the other end's sending endpoints send"/>
     <field name="receiver" id="3" type="uint32" description="under which the other end's receiving endpoints send"/>
+    <field name="features" id="4" type="uint32" sinceVersion="2" description="bit 0: network paths; bit 1: datagrams may use this connection; bit 2: they must"/>
   </sbe:message>
   <sbe:message name="Heartbeat" id="2" description="either end: if it has sent nothing for a second"/>
   <sbe:message name="End" id="3" description="either end: the last message">
     <data name="reason" id="1" type="varBytes" description="one line for the user, up to 1,024 bytes of UTF-8; empty if nothing failed"/>
   </sbe:message>
+  <sbe:message name="Datagrams" id="4" sinceVersion="2" description="either end, if both have network paths: datagrams follow up to the end of the message, each after its length as a uint16"/>
 </sbe:messageSchema>

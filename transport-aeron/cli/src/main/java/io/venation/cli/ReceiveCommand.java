@@ -165,7 +165,7 @@ public final class ReceiveCommand implements VenationCommand {
                 });
         final SessionEndpoint endpoint = listen.toListen();
         try (EmbeddedDriver driver = listen.launchDriver(LineOptions.ofProperties());
-                NodeConnections nodes = NetworkOption.connections(driver, keys);
+                NodeConnections nodes = network.connections(driver, keys);
                 PageServer page = pageOption.open(directory, new CounterMetrics(driver.aeron()), sessions)) {
             return ServeRunner.run(
                     new ReceiveAgent(

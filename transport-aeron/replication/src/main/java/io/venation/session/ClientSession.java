@@ -4,12 +4,14 @@ import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
 import io.venation.aeron.ChannelKeys;
+import io.venation.aeron.internal.NetworkPaths;
 import io.venation.codec.session.CloseEncoder;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.codec.session.OpenReplyDecoder;
 import io.venation.codec.session.OpenRequestEncoder;
 import io.venation.receipt.Suite;
+import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
@@ -71,8 +73,16 @@ public final class ClientSession extends Session {
     private void openStreams() {
         final boolean sends = protocol.frames() == Protocol.Frames.TO_SERVER;
         try {
-            replies = subscribe(replyStreamId());
-            frames = sends ? null : subscribe(~replyStreamId());
+            final NetworkPaths paths = NetworkPaths.of(context.aeron());
+            final InetSocketAddress server = paths == null ? null : PathChannels.server(endpoint);
+            final boolean hasPath = connection == null ? PathChannels.needsOpenPath(server) : connection.path() != null;
+            final String channel =
+                    hasPath ? PathChannels.shared(endpoint.replyChannel(), socketTag()) : endpoint.replyChannel();
+            replies = subscribe(channel, replyStreamId());
+            frames = sends ? null : subscribe(channel, ~replyStreamId());
+            if (hasPath) {
+                openPath(paths, server);
+            }
             // The server answers on the control stream, while its driver provides the memory for the frames.
             writer = own(new ControlWriter(
                     publish(endpoint.controlChannel(), protocol.controlStreamId()), context.kernels()));
@@ -83,11 +93,24 @@ public final class ClientSession extends Session {
         }
     }
 
-    private Subscription subscribe(final int streamId) {
+    private long socketTag() {
+        return connection == null ? context.aeron().nextCorrelationId() : connection.socketTag(context.aeron());
+    }
+
+    private void openPath(final NetworkPaths paths, final InetSocketAddress server) {
+        if (connection != null) {
+            path = paths.attach(connection.path(), replies) ? connection.path() : null;
+            return;
+        }
+        path = paths.connect(replies, server);
+        if (path != null) {
+            own(path::release);
+        }
+    }
+
+    private Subscription subscribe(final String channel, final int streamId) {
         return own(ChannelKeys.addSubscription(
-                context.aeron(),
-                connection == null ? endpoint.replyChannel() : ChannelKeys.receive(endpoint.replyChannel()),
-                streamId));
+                context.aeron(), connection == null ? channel : ChannelKeys.receive(channel), streamId));
     }
 
     /** Returns a stream id that differs between the clients of one driver, so that each reads only its own replies. */
@@ -124,9 +147,9 @@ public final class ClientSession extends Session {
             return 1;
         }
         if (isLate(REPLY_NS)) {
-            throw new SessionException(
+            throw unlessBlocked(new SessionException(
                     FailureCode.INTERRUPTED,
-                    peer() + " does not answer: is it Venation, and can it reach this host by UDP?");
+                    peer() + " does not answer: is it Venation, and can it reach this host by UDP?"));
         }
         return work;
     }
@@ -152,16 +175,18 @@ public final class ClientSession extends Session {
         final boolean hasPorts = endpoint.isReplyReady(replies) && (frames == null || endpoint.isReplyReady(frames));
         if (hasPorts && connection != null && !hasSentCopy) {
             hasSentCopy = true;
+            connection.requireCommonTransport(peer());
             connection.trySend(EarlyRequests.encode(writer.sessionId(), this::fill));
         }
         if (!hasPorts || !writer.isConnected()) {
             if (isLate(CONNECT_NS)) {
-                throw new SessionException(
+                throw unlessBlocked(new SessionException(
                         FailureCode.INTERRUPTED,
                         "no " + protocol.server() + " at " + endpoint.name() + ": start `" + protocol.command()
                                 + "` there first. If it runs, "
                                 + (connection == null ? "it may require keys (--keys), or " : "")
-                                + "its log gives the reason");
+                                + (path != null && !path.isSupported() ? "a firewall blocks its UDP port, or " : "")
+                                + "its log gives the reason"));
             }
             return 0;
         }

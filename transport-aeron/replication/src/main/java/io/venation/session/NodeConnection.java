@@ -1,5 +1,7 @@
 package io.venation.session;
 
+import io.aeron.Aeron;
+import io.venation.aeron.internal.NetworkPath;
 import io.venation.codec.session.FailureCode;
 import io.venation.security.ConnectionHandler;
 import io.venation.security.ConnectionKeys;
@@ -7,16 +9,28 @@ import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramPeer;
 import io.venation.security.KeyNumbers;
 import io.venation.security.MessageOutput;
+import io.venation.security.internal.TunnelEnd;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
 /**
  * The connection to one process at another node, as its sessions see it. They continue while the TLS connection is lost,
  * and end when the other node may no longer connect. Thread-safe.
  */
-final class NodeConnection implements ConnectionHandler {
+final class NodeConnection implements ConnectionHandler, TunnelEnd {
     private final DatagramKeys keys;
     private final DatagramPeer peer;
+    private final int features;
+    /** Null if this end has no paths. */
+    private final NetworkPath path;
+    /** Receives the path if the peer has paths too; null at a client, whose sessions attach it. */
+    private final Consumer<NetworkPath> onPath;
+
+    private final AtomicLong socketTag = new AtomicLong();
+    private volatile int peerFeatures;
     private final EarlyRequests earlyRequests = new EarlyRequests();
 
     /** Null before the first connection. */
@@ -26,15 +40,63 @@ final class NodeConnection implements ConnectionHandler {
     /** Reason for the end, or null if a process has closed the connection. Written before the keys are removed. */
     private volatile SessionException failure;
 
+    private NodeConnection(
+            final DatagramKeys keys,
+            final int features,
+            final InetSocketAddress server,
+            final Consumer<NetworkPath> onPath) {
+        this.keys = keys;
+        this.features = features;
+        this.onPath = onPath;
+        peer = keys.add(onPath == null);
+        path = features == 0 ? null : NetworkPath.withKeys(peer, server);
+    }
+
     /**
-     * Creates a connection without keys.
+     * Creates the connection of a client, without keys.
      *
      * @param keys     of the media driver.
-     * @param isServer whether the other process listens.
+     * @param features of {@link TunnelEnd}.
+     * @param server   its UDP address, or null if it has no single one.
      */
-    NodeConnection(final DatagramKeys keys, final boolean isServer) {
-        this.keys = keys;
-        peer = keys.add(isServer);
+    static NodeConnection toServer(final DatagramKeys keys, final int features, final InetSocketAddress server) {
+        return new NodeConnection(keys, server == null ? 0 : features, server, null);
+    }
+
+    /** Creates the connection of a server, which attaches the path to its socket. */
+    static NodeConnection toClient(final DatagramKeys keys, final int features, final Consumer<NetworkPath> onPath) {
+        return new NodeConnection(keys, features, null, onPath);
+    }
+
+    @Override
+    public int features() {
+        return features;
+    }
+
+    @Override
+    public void onFeatures(final int other, final InetSocketAddress address) {
+        peerFeatures = other;
+        if (path != null) {
+            path.onGreeting(features, other, address);
+            if (onPath != null && path.isSupported()) {
+                onPath.accept(path);
+            }
+        }
+    }
+
+    @Override
+    public void onTunnel(final Output tunnel) {
+        if (path != null) {
+            path.onKeys(tunnel);
+        }
+    }
+
+    @Override
+    public void onDatagrams(final DirectBuffer message, final int offset, final int length) throws IOException {
+        if (path == null || !path.isSupported()) {
+            throw new IOException("the other end sent an unexpected message");
+        }
+        path.onDatagrams(message, offset, length);
     }
 
     @Override
@@ -63,12 +125,41 @@ final class NodeConnection implements ConnectionHandler {
                 ? null
                 : new SessionException(isTemporary ? FailureCode.INTERRUPTED : FailureCode.FAILED, reason);
         keys.remove(peer);
+        if (path != null) {
+            path.close();
+        }
         hasEnded = true;
     }
 
     /** Returns the other process, for channels to it. */
     DatagramPeer peer() {
         return peer;
+    }
+
+    /** Returns the path to the other process, or null. */
+    NetworkPath path() {
+        return path;
+    }
+
+    /** Returns the tag with which all sessions of a client share one socket. */
+    long socketTag(final Aeron aeron) {
+        return socketTag.updateAndGet(tag -> tag == 0 ? aeron.nextCorrelationId() : tag);
+    }
+
+    /**
+     * Ends a client's session if one end forces TCP, and the other cannot use it.
+     *
+     * @param server for the message.
+     */
+    void requireCommonTransport(final String server) {
+        if ((features & TCP_FORCED) != 0 && (peerFeatures & TCP_ALLOWED) == 0) {
+            throw new SessionException(server
+                    + ((peerFeatures & PATH) == 0 ? " is an older release" : " has --tcp never")
+                    + ", so it takes no data over TCP. Remove --tcp always here");
+        }
+        if ((peerFeatures & TCP_FORCED) != 0 && features == PATH) {
+            throw new SessionException(server + " has --tcp always. Remove --tcp never here");
+        }
     }
 
     /** Returns the requests that the other process has sent over TLS. */

@@ -1,8 +1,10 @@
 package io.venation.session;
 
 import io.aeron.Image;
+import io.aeron.Subscription;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
+import io.venation.aeron.internal.NetworkPaths;
 import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramPeer;
 import io.venation.security.EarlySocket;
@@ -14,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
@@ -25,10 +28,11 @@ import org.agrona.concurrent.NanoClock;
  * <p>Close the sessions before this object.
  */
 public final class NodeConnections implements AutoCloseable {
-    /** A listener. The node is null if any trusted node may listen there. */
-    private record Listener(InetSocketAddress address, String node) {
+    /** A listener, and the way to it. The node is null if any trusted node may listen there. */
+    private record Listener(InetSocketAddress address, String node, InetSocketAddress udpAddress, String replyChannel) {
         static Listener of(final SessionEndpoint endpoint) {
-            return new Listener(endpoint.address(), endpoint.node());
+            return new Listener(
+                    endpoint.address(), endpoint.node(), PathChannels.server(endpoint), endpoint.replyChannel());
         }
     }
 
@@ -47,6 +51,7 @@ public final class NodeConnections implements AutoCloseable {
     private final DatagramKeys datagramKeys;
     private final KeyDirectory keys;
     private final NanoClock clock;
+    private final TcpFallback tcp;
     private final Map<Listener, Server> servers = new HashMap<>();
     private final Map<DatagramPeer, NodeConnection> clients = new ConcurrentHashMap<>();
     /** Null before {@link #launchDriver}. */
@@ -60,11 +65,26 @@ public final class NodeConnections implements AutoCloseable {
      * @param clock  measures all deadlines.
      */
     public NodeConnections(final EmbeddedDriver driver, final KeyDirectory keys, final NanoClock clock) {
-        this(driver.keys(), keys, clock);
+        this(driver, keys, clock, TcpFallback.ofProperties());
+    }
+
+    /**
+     * Creates an object without connections, as above.
+     *
+     * @param driver of all sessions.
+     * @param keys   contains the key of this node and the trusted nodes.
+     * @param clock  measures all deadlines.
+     * @param tcp    when the sessions use TCP.
+     */
+    public NodeConnections(
+            final EmbeddedDriver driver, final KeyDirectory keys, final NanoClock clock, final TcpFallback tcp) {
+        this(driver.keys(), keys, clock, tcp);
         this.driver = driver;
     }
 
-    private NodeConnections(final DatagramKeys datagramKeys, final KeyDirectory keys, final NanoClock clock) {
+    private NodeConnections(
+            final DatagramKeys datagramKeys, final KeyDirectory keys, final NanoClock clock, final TcpFallback tcp) {
+        this.tcp = tcp;
         this.datagramKeys = datagramKeys;
         this.keys = keys;
         this.clock = clock;
@@ -82,7 +102,26 @@ public final class NodeConnections implements AutoCloseable {
      */
     public static NodeConnections begin(
             final SessionEndpoint endpoint, final EarlySocket early, final KeyDirectory keys, final NanoClock clock) {
-        final NodeConnections connections = new NodeConnections(new DatagramKeys(), keys, clock);
+        return begin(endpoint, early, keys, clock, TcpFallback.ofProperties());
+    }
+
+    /**
+     * Starts to connect to a listener, as above.
+     *
+     * @param endpoint of the first session.
+     * @param early    a TCP connection to its listener, or null.
+     * @param keys     contains the key of this node and the trusted nodes.
+     * @param clock    measures all deadlines.
+     * @param tcp      when the sessions use TCP.
+     * @return the connections.
+     */
+    public static NodeConnections begin(
+            final SessionEndpoint endpoint,
+            final EarlySocket early,
+            final KeyDirectory keys,
+            final NanoClock clock,
+            final TcpFallback tcp) {
+        final NodeConnections connections = new NodeConnections(new DatagramKeys(), keys, clock, tcp);
         connections.servers.put(Listener.of(endpoint), connections.open(endpoint, early));
         return connections;
     }
@@ -117,7 +156,8 @@ public final class NodeConnections implements AutoCloseable {
     }
 
     private Server open(final SessionEndpoint endpoint, final EarlySocket early) {
-        final NodeConnection connection = new NodeConnection(datagramKeys, true);
+        final NodeConnection connection =
+                NodeConnection.toServer(datagramKeys, features(), PathChannels.server(endpoint));
         try {
             final SecureClient client = SecureClient.open(
                     endpoint.address().getHostString(),
@@ -134,10 +174,18 @@ public final class NodeConnections implements AutoCloseable {
         }
     }
 
+    /** The driver of a node has no paths. */
+    private int features() {
+        return driver == null || NetworkPaths.of(driver.aeron()) != null ? tcp.features() : 0;
+    }
+
     /** Ends the use of a connection by a session. The last session closes it. */
     void release(final NodeConnection connection) {
         final Server server = withoutSession(connection);
         if (server != null) {
+            if (connection.path() != null) {
+                connection.path().drain();
+            }
             server.client.close(); // can take a second, so not synchronized
         }
     }
@@ -153,18 +201,21 @@ public final class NodeConnections implements AutoCloseable {
         return null; // it has ended, and another one has replaced it
     }
 
-    /** Accepts connections at the address of an endpoint until the result is closed. */
-    SecureListener listen(final SessionEndpoint endpoint) {
+    /** Accepts connections at the address of an endpoint until the result is closed. Their paths use the socket of a subscription, which can open later. */
+    SecureListener listen(final SessionEndpoint endpoint, final CompletableFuture<Subscription> socket) {
         try {
-            return SecureListener.open(endpoint.address(), keys, ignored -> addClient(), clock);
+            return SecureListener.open(endpoint.address(), keys, ignored -> addClient(socket), clock);
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private NodeConnection addClient() {
+    private NodeConnection addClient(final CompletableFuture<Subscription> socket) {
         clients.values().removeIf(NodeConnection::hasEnded);
-        final NodeConnection connection = new NodeConnection(datagramKeys, false);
+        final NodeConnection connection = NodeConnection.toClient(datagramKeys, features(), path -> {
+            final var _ =
+                    socket.thenAccept(open -> NetworkPaths.of(driver.aeron()).attach(path, open));
+        });
         clients.put(connection.peer(), connection);
         return connection;
     }

@@ -3,6 +3,7 @@ package io.venation.session;
 import io.aeron.Image;
 import io.venation.aeron.ChannelProfile;
 import io.venation.aeron.EmbeddedDriver;
+import io.venation.aeron.internal.NetworkPaths;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.codec.session.OpenReplyEncoder;
@@ -56,7 +57,7 @@ final class ServerSession extends Session {
         }
         if (!areStreamsConnected()) {
             if (isLate(HANDSHAKE_NS)) {
-                throw new SessionException(FailureCode.BUSY, noStreams());
+                throw unlessBlocked(new SessionException(FailureCode.BUSY, noStreams()));
             }
             return 0;
         }
@@ -86,8 +87,9 @@ final class ServerSession extends Session {
     private String noStreams() {
         final boolean receives = protocol.frames() == Protocol.Frames.TO_SERVER;
         return "the frame stream from this " + (receives ? protocol.client() : protocol.server())
-                + " did not open: its receiver has no shared memory for another stream, or a firewall blocks it."
-                + " Try again when other transfers have ended";
+                + " did not open: its receiver has no shared memory for another stream"
+                + (path == null ? ", or a firewall or NAT blocks it. Update Venation at both ends, or try" : ". Try")
+                + " again when other transfers have ended";
     }
 
     @Override
@@ -110,6 +112,7 @@ final class ServerSession extends Session {
     private void openStreams(final OpenRequestDecoder request) {
         sessionId = request.sessionId();
         framesSessionId = request.framesSessionId();
+        findPath();
         writer = own(new ControlWriter(
                 publish(
                         SessionEndpoint.replyTo(image.sourceIdentity(), request.replyPort(), mtu()),
@@ -124,6 +127,19 @@ final class ServerSession extends Session {
             framePublication = own(publish(framesChannel(request.framesPort()), request.framesStreamId()));
         }
         chosenVersion = chosen;
+    }
+
+    /** A client of release 0.1.0 has no path. It receives at the ports in its request. */
+    private void findPath() {
+        final NetworkPaths paths = NetworkPaths.of(context.aeron());
+        if (connection != null) {
+            path = connection.path() != null && connection.path().isSupported() ? connection.path() : null;
+        } else if (paths != null && !isIpc()) {
+            path = paths.accept(image);
+            if (path != null) {
+                own(path::release);
+            }
+        }
     }
 
     /** Returns the MTU for this client, or 0 for the default. If the client's MTU is below the default, returns the smaller of both. */

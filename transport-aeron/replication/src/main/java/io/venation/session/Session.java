@@ -3,6 +3,7 @@ package io.venation.session;
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.venation.aeron.ChannelKeys;
+import io.venation.aeron.internal.NetworkPath;
 import io.venation.codec.session.CloseDecoder;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.FailureDecoder;
@@ -70,6 +71,8 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     Suite peerSuite;
     Image frameImage;
     ExclusivePublication framePublication;
+    /** Null if the streams use sockets of their own. */
+    NetworkPath path;
 
     private final String peerName;
     private State state = State.CONNECT;
@@ -130,6 +133,15 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
      */
     public final String node() {
         return connection == null ? null : connection.peer().node();
+    }
+
+    /**
+     * Returns what the probes of the network path have found. Each call allocates.
+     *
+     * @return null if there are no probes: on IPC, on loopback without keys, with an external driver, and if the peer is release 0.1.0.
+     */
+    public final PathStatus path() {
+        return path == null || !path.isSupported() ? null : PathStatus.of(path);
     }
 
     /**
@@ -330,6 +342,14 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
         return 0;
     }
 
+    /** Returns the failure of a handshake that a blocked path has prevented, or else the given one. */
+    final SessionException unlessBlocked(final SessionException failure) {
+        final PathStatus status = path();
+        return status != null && status.udp() == PathStatus.Udp.BLOCKED && status.problem() != null
+                ? new SessionException(FailureCode.INTERRUPTED, peer() + ": " + status.problem())
+                : failure;
+    }
+
     final boolean isLate(final long limitNs) {
         return context.clock().nanoTime() - activeNs > limitNs;
     }
@@ -460,10 +480,9 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
 
     /** Opens a stream to the peer, which the caller owns. */
     final ExclusivePublication publish(final String channel, final int streamId) {
+        final String routed = path == null ? channel : PathChannels.along(channel, path);
         return ChannelKeys.addPublication(
-                context.aeron(),
-                connection == null ? channel : ChannelKeys.sendTo(channel, connection.peer()),
-                streamId);
+                context.aeron(), connection == null ? routed : ChannelKeys.sendTo(routed, connection.peer()), streamId);
     }
 
     /** Returns an image if it comes from the peer, otherwise null. All trusted nodes can send to an encrypted socket. */

@@ -9,7 +9,6 @@ import io.venation.frame.SealedFrameLayout;
 import io.venation.tuning.ChannelLimits;
 import io.venation.tuning.Profile;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.agrona.BitUtil;
@@ -88,24 +87,23 @@ public record SessionEndpoint(
             final String host, final int port, final int mtu, final long frameLimit, final int receivePort)
             throws IOException {
         final InetAddress remote = InetAddress.getByName(host);
-        final int chosenMtu = mtu != 0 ? mtu : ChannelProfile.mtu(remote, Profile.current());
-        if (!ChannelLimits.isMtu(chosenMtu)) {
+        if (mtu != 0 && !ChannelLimits.isMtu(mtu)) {
             throw new IllegalArgumentException("mtu=" + mtu + ": must be " + ChannelLimits.MTU_RULE);
         }
-        final InetAddress local;
-        try (DatagramSocket probe = new DatagramSocket()) {
-            probe.connect(new InetSocketAddress(remote, port));
-            local = probe.getLocalAddress();
-        }
+        final InetAddress local = PathChannels.local(remote);
+        final int chosenMtu = mtu != 0 ? mtu : PathChannels.defaultMtu(remote, local);
         final String endpoint = bracketed(remote.getHostAddress()) + ":" + port;
         return new SessionEndpoint(
                 bracketed(host) + ":" + port,
                 InetSocketAddress.createUnresolved(host, port),
                 null,
-                udp(endpoint)
-                        .mtu(chosenMtu)
-                        .termLength(frameTermLength(remote, frameLimit))
-                        .build(),
+                PathChannels.frames(
+                        udp(endpoint)
+                                .mtu(chosenMtu)
+                                .termLength(frameTermLength(remote, frameLimit))
+                                .build(),
+                        mtu,
+                        remote),
                 udp(endpoint)
                         .mtu(Math.min(chosenMtu, 8_192))
                         .termLength(CONTROL_TERM_LENGTH)
@@ -140,7 +138,8 @@ public record SessionEndpoint(
     }
 
     /**
-     * Returns the channel for replies: the host that the client's packets come from, and the port from its handshake.
+     * Returns the channel for replies: the host that the client's packets come from, and the port from its handshake. A network path
+     * replaces both.
      *
      * @param sourceIdentity of the client's image.
      * @param replyPort      from the handshake, 0 on IPC.
@@ -171,10 +170,13 @@ public record SessionEndpoint(
             return ipc().frameChannel();
         }
         final InetAddress remote = InetAddress.getByName(host(sourceIdentity));
-        return udp(bracketed(host(sourceIdentity)) + ":" + framesPort)
-                .mtu(mtu != 0 ? mtu : ChannelProfile.mtu(remote, Profile.current()))
-                .termLength(frameTermLength(remote, Long.MAX_VALUE))
-                .build();
+        return PathChannels.frames(
+                udp(bracketed(host(sourceIdentity)) + ":" + framesPort)
+                        .mtu(mtu != 0 ? mtu : PathChannels.defaultMtu(remote, PathChannels.local(remote)))
+                        .termLength(frameTermLength(remote, Long.MAX_VALUE))
+                        .build(),
+                mtu,
+                remote);
     }
 
     private static boolean isIpc(final String sourceIdentity, final String name, final int port) {

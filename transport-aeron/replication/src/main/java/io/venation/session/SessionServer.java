@@ -4,10 +4,12 @@ import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.BlockHandler;
 import io.venation.aeron.ChannelKeys;
+import io.venation.aeron.internal.NetworkPaths;
 import io.venation.codec.session.FailureCode;
 import io.venation.receipt.Suite;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -76,7 +78,8 @@ public final class SessionServer implements AutoCloseable {
         this.options = options;
         this.handlers = handlers;
         discardedNs = context.clock().nanoTime();
-        listener = context.hasNoKeys(endpoint) ? null : context.nodes().listen(endpoint);
+        final CompletableFuture<Subscription> socket = new CompletableFuture<>();
+        listener = context.hasNoKeys(endpoint) ? null : context.nodes().listen(endpoint, socket);
         Subscription first = null;
         try {
             first = subscribe(endpoint.controlChannel(), protocol.controlStreamId());
@@ -88,6 +91,11 @@ public final class SessionServer implements AutoCloseable {
             throw e;
         }
         control = first;
+        socket.complete(control);
+        final NetworkPaths paths = NetworkPaths.of(context.aeron());
+        if (listener == null && paths != null && PathChannels.needsOpenPath(endpoint.address())) {
+            paths.listen(control);
+        }
     }
 
     private Subscription subscribe(final String channel, final int streamId) {

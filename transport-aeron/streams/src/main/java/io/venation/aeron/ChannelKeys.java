@@ -6,6 +6,7 @@ import io.aeron.CommonContext;
 import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
 import io.aeron.driver.media.UdpChannel;
+import io.venation.aeron.internal.NetworkPaths;
 import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramPeer;
 import java.net.InetAddress;
@@ -225,7 +226,7 @@ public final class ChannelKeys {
                 || channel.isMultiDestination()
                 || channel.isResponseControlMode()
                 || channel.hasExplicitControl()
-                || channel.hasTag()
+                || (channel.hasTag() && !channel.channelUri().containsKey(NetworkPaths.SHARED_PARAMETER))
                 || channel.isChannelSendTimestampEnabled()) {
             throw new IllegalArgumentException(channel.originalUriString()
                     + ": an encrypted channel must have one destination, and no control address, tag or timestamp");

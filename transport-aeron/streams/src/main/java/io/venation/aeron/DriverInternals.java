@@ -1,5 +1,6 @@
 package io.venation.aeron;
 
+import io.aeron.driver.DriverConductorProxy;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NetworkPublication;
 import org.agrona.UnsafeApi;
@@ -7,7 +8,7 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reaches the fields of Aeron's driver that have no accessor. Without them, the driver works too, but takes more processor time. */
+/** Reaches the fields of Aeron's driver that have no accessor. Only {@link #conductor} is essential. The others save processor time. */
 final class DriverInternals {
     private static final Logger LOGGER = LoggerFactory.getLogger(DriverInternals.class);
     private static final long MTU_OFFSET = offset(NetworkPublication.class, "mtuLength", int.class);
@@ -32,6 +33,15 @@ final class DriverInternals {
     static RingBuffer commands(final MediaDriver.Context context) {
         final long offset = offset(MediaDriver.Context.class, "toDriverCommands", RingBuffer.class);
         return offset < 0 ? null : (RingBuffer) UnsafeApi.getReference(context, offset);
+    }
+
+    /** Returns what a publication needs to process a status message. */
+    static DriverConductorProxy conductor(final MediaDriver.Context context) {
+        final long offset = offset(MediaDriver.Context.class, "driverConductorProxy", DriverConductorProxy.class);
+        if (offset < 0) {
+            throw new IllegalStateException("this version of aeron-driver is not supported. Use 1.51.0");
+        }
+        return (DriverConductorProxy) UnsafeApi.getReference(context, offset);
     }
 
     private static long offset(final Class<?> owner, final String name, final Class<?> type) {

@@ -7,6 +7,7 @@ import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.status.SystemCounterDescriptor;
+import io.venation.aeron.internal.NetworkPaths;
 import io.venation.frame.JvmFlags;
 import io.venation.frame.PrintableText;
 import io.venation.nativehash.ProcessDirectory;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.SystemUtil;
@@ -72,6 +74,7 @@ public final class EmbeddedDriver implements AutoCloseable {
     private final WorkSignal signal;
     private final LineLoad load;
     private final SocketWait wait;
+    private final NetworkPaths paths;
 
     private EmbeddedDriver(
             final ProcessDirectory directory,
@@ -83,7 +86,8 @@ public final class EmbeddedDriver implements AutoCloseable {
             final ProcessClock clock,
             final WorkSignal signal,
             final LineLoad load,
-            final SocketWait wait) {
+            final SocketWait wait,
+            final NetworkPaths paths) {
         this.directory = directory;
         this.driver = driver;
         this.aeron = aeron;
@@ -94,6 +98,7 @@ public final class EmbeddedDriver implements AutoCloseable {
         this.signal = signal;
         this.load = load;
         this.wait = wait;
+        this.paths = paths;
     }
 
     /**
@@ -206,20 +211,26 @@ public final class EmbeddedDriver implements AutoCloseable {
             final String aeronDirectory = directory.path().resolve("aeron").toString();
             final ProcessClock clock = new ProcessClock(SystemNanoClock.INSTANCE, SystemEpochClock.INSTANCE);
             final long freeBytes = Files.getFileStore(directory.path()).getUsableSpace();
-            final SendPacing pacing = new SendPacing(options, keys, nodes);
-            final ReceiveGuard guard =
-                    new ReceiveGuard(new ReceiveMemory(limits.within(freeBytes), LINGER_NS, clock), keys, nodes, clock);
-            final MediaDriver.Context context = driverContext(threadingMode, errorHandler);
             wait = new SocketWait();
+            final NetworkPaths paths = new NetworkPaths(aeronDirectory, clock, wait::wake);
+            final SendPacing pacing = new SendPacing(options, keys, nodes, paths);
+            final ReceiveGuard guard = new ReceiveGuard(
+                    new ReceiveMemory(limits.within(freeBytes), LINGER_NS, clock), keys, nodes, paths, clock);
+            final MediaDriver.Context context = driverContext(threadingMode, errorHandler);
+            final IntSupplier pathWork =
+                    () -> paths.onReceiverTurn() + pacing.answers().poll();
             final LineLoad load = new LineLoad(wait::wake, System::nanoTime);
             final IdleStrategy sleep = load.newServiceStrategy(
                     TimeUnit.MILLISECONDS.toNanos(nodes == null ? CLIENT_SLEEP_MS : NODE_SLEEP_MS));
             if (nodes == null && threadingMode == ThreadingMode.SHARED) {
-                context.sharedIdleStrategy(new DriverIdleStrategy(guard, load, wait, context, idle));
+                context.sharedIdleStrategy(
+                        new WorkingIdleStrategy(pathWork, new DriverIdleStrategy(guard, load, wait, context, idle)));
             } else if (nodes == null) {
-                context.sharedNetworkIdleStrategy(DriverIdleStrategy.of(idle))
-                        .senderIdleStrategy(DriverIdleStrategy.of(idle))
-                        .receiverIdleStrategy(DriverIdleStrategy.of(idle));
+                context.sharedNetworkIdleStrategy(new WorkingIdleStrategy(pathWork, DriverIdleStrategy.of(idle)))
+                        .senderIdleStrategy(
+                                new WorkingIdleStrategy(pacing.answers()::poll, DriverIdleStrategy.of(idle)))
+                        .receiverIdleStrategy(
+                                new WorkingIdleStrategy(paths::onReceiverTurn, DriverIdleStrategy.of(idle)));
             } else {
                 context.sharedIdleStrategy(signal.newDriverStrategy())
                         .mtuLength(nodes.source().isLoopbackAddress() ? LOOPBACK_MTU : context.mtuLength())
@@ -243,7 +254,10 @@ public final class EmbeddedDriver implements AutoCloseable {
                     .aeronDirectoryName(aeronDirectory)
                     .nanoClock(clock)
                     .epochClock(clock));
-            return new EmbeddedDriver(directory, driver, aeron, pacing, guard, keys, clock, signal, load, wait);
+            if (nodes == null) { // the thread of a node's driver has no turns for them
+                paths.publish();
+            }
+            return new EmbeddedDriver(directory, driver, aeron, pacing, guard, keys, clock, signal, load, wait, paths);
         } catch (final InternalError e) { // SIGBUS: the file system is full
             throw new IOException(
                     "no room for the media driver in " + directory.path().getParent() + ": free "
@@ -402,6 +416,6 @@ public final class EmbeddedDriver implements AutoCloseable {
     @Override
     public void close() {
         closeClient(aeron);
-        withoutInterrupt(() -> CloseHelper.quietCloseAll(driver, signal, wait, directory));
+        withoutInterrupt(() -> CloseHelper.quietCloseAll(driver, paths, signal, wait, directory));
     }
 }

@@ -15,6 +15,8 @@ import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import io.venation.aeron.internal.NetworkPath;
+import io.venation.aeron.internal.PathSocket;
 import io.venation.security.DatagramCipher;
 import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramLayout;
@@ -46,7 +48,8 @@ import org.agrona.concurrent.status.AtomicCounter;
  *     each such stream to announce it, and remembers the stream for a second.
  * </ul>
  *
- * <p>If a source is not on this machine, it also repairs the line ({@link ImageLine}).
+ * <p>If a source is not on this machine, it also repairs the line ({@link ImageLine}). The socket can also carry the paths of
+ * sessions ({@link PathSocket}).
  *
  * <p>The driver's conductor adds and removes images. The driver's receiver does the rest. It allocates nothing for the data of a running
  * stream.
@@ -85,6 +88,10 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     private boolean mayOpenBatch;
 
     private boolean hasLineData;
+    /** Null for multicast, and for several destinations. */
+    private PathSocket paths;
+    /** How many datagrams the current one stands for. */
+    private int mergedCount = 1;
 
     private final int[] askCounts = new int[ASK_GROUPS];
     private long askResetNs;
@@ -116,6 +123,12 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     public void openDatagramChannel(final AtomicCounter indicator) {
         super.openDatagramChannel(indicator);
         SocketWait.watch(receiveDatagramChannel, context);
+        if (!isMulticast()) {
+            paths = guard.paths().add(indicator.id(), receiveDatagramChannel, cipher, this::onTunnelled);
+            if (cipher != null) {
+                cipher.acceptAnswers(paths::hasPath);
+            }
+        }
     }
 
     @Override
@@ -177,6 +190,10 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         input.beginTurn();
         while (true) {
             final InetSocketAddress source = input.read(buffer);
+            if (source != null && paths != null && paths.take(buffer, source)) {
+                continue;
+            }
+            mergedCount = input.mergedCount();
             if (source == null || !(input.hasWaiting() || input.mayContinue())) {
                 return source;
             }
@@ -188,6 +205,21 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             }
             dispatch(buffer.position(), source);
         }
+    }
+
+    private void onTunnelled(final ByteBuffer datagram, final InetSocketAddress source) {
+        arrived.wrap(datagram);
+        mergedCount = 1;
+        dispatch(datagram.position(), source);
+    }
+
+    private boolean hasPaths() {
+        return paths != null && paths.isShared();
+    }
+
+    /** Returns the bytes that the current datagram has taken on the line. */
+    private int lineLength(final int length) {
+        return paths == null ? length : length + paths.extraLength();
     }
 
     /** Returns whether the socket receives several datagrams with one system call. Any thread. */
@@ -303,19 +335,33 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
 
     /** Sends a message, encrypted for the peer of the address if the socket requires keys. */
     private int transmit(final ByteBuffer message, final InetSocketAddress address) {
-        if (cipher == null) {
-            return super.sendTo(message, address);
-        }
         final int length = message.remaining();
+        final NetworkPath path = hasPaths() ? paths.path(address) : null;
+        if (path != null && path.isSupported()) {
+            path.answer(message);
+            return length;
+        }
+        if (cipher == null) {
+            return write(message, address);
+        }
         final ByteBuffer encrypted = cipher.encryptAnswer(message, address);
         if (encrypted == null) {
             return length; // without keys, the message is lost
         }
         final InetSocketAddress other = otherSource(message, 0, address);
         if (other != null) {
-            super.sendTo(encrypted, other);
+            write(encrypted, other);
         }
-        return super.sendTo(encrypted.rewind(), address) == length + DatagramLayout.OVERHEAD ? length : 0;
+        return write(encrypted.rewind(), address) == length + DatagramLayout.OVERHEAD ? length : 0;
+    }
+
+    private int write(final ByteBuffer datagram, final InetSocketAddress address) {
+        if (!hasPaths()) {
+            return super.sendTo(datagram, address);
+        }
+        final int length = datagram.remaining();
+        paths.send(datagram, address);
+        return length;
     }
 
     /** Aeron calls this for each datagram before it processes it. It ignores those of parity. */
@@ -333,7 +379,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         final ImageGuard image = images.get(Hashing.compoundKey(header.streamId(), header.sessionId()));
         if (image != null && image.line() != null && isFrom(image, source)) {
             final ImageLine line = image.line();
-            line.onArrival(length, 1, clock.nanoTime());
+            line.onArrival(lineLength(length), 1, clock.nanoTime());
             final int rebuiltLength =
                     line.rebuild(header.termId(), header.termOffset(), datagram, ZeroTail.restore(datagram, length));
             if (rebuiltLength > 0) {
@@ -383,8 +429,9 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         final ImageLine line = image.line();
         int length = arrivedLength;
         if (line != null && !isRebuilt) {
-            line.onArrival(arrivedLength, input.mergedCount(), clock.nanoTime());
-            length = ZeroTail.restore(buffer, arrivedLength);
+            length = hasPaths() && mergedCount == 1 ? ZeroTail.withoutFiller(buffer, length) : length;
+            line.onArrival(lineLength(length), mergedCount, clock.nanoTime());
+            length = ZeroTail.restore(buffer, length);
         }
         final int termId = header.termId();
         final int termOffset = header.termOffset();
@@ -423,7 +470,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
             image.received(); // the datagram was in the window, so Aeron has written it
             if (line != null) {
                 if (!isRebuilt) {
-                    line.keep(termId, termOffset, buffer, newLength, image.spanLength(), input.mergedCount());
+                    line.keep(termId, termOffset, buffer, newLength, image.spanLength(), mergedCount);
                 }
                 line.onData(termId, termOffset, image.spanLength(), clock.nanoTime());
                 hasLineData = true;
@@ -564,6 +611,9 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
 
     @Override
     public void close() {
+        if (paths != null) {
+            paths.close();
+        }
         super.close();
         SocketWait.release(context);
         guard.remove(this);

@@ -3,26 +3,20 @@ package io.venation.aeron;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
-import io.venation.security.DatagramCipher;
-import io.venation.security.DatagramLayout;
+import io.venation.aeron.internal.DatagramOutput;
 import java.nio.ByteBuffer;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Turns the frames of paced streams into the datagrams of one socket. It divides them by the MTU, adds parity, omits zeros, and encrypts
- * them from the term buffer straight into the {@link DatagramBatch}. Adjacent datagrams of one length take one call of the cipher.
+ * Turns the frames of paced streams into the datagrams of one socket or path. It divides them by the MTU, adds parity, and omits zeros.
  *
  * <p>One thread: the driver's sender. Allocates nothing.
  */
 final class LineOutput {
     private static final int HEADER_LENGTH = DataHeaderFlyweight.HEADER_LENGTH;
 
-    private final DatagramBatch batch;
-    /** Null if the socket is not encrypted. */
-    private final DatagramCipher cipher;
-
-    private final int overhead;
+    private final DatagramOutput batch;
     private final UnsafeBuffer term = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer datagram = new UnsafeBuffer(0, 0);
     private final UnsafeBuffer filled = new UnsafeBuffer(ByteBuffer.allocateDirect(ZeroTail.DATAGRAM_LIMIT));
@@ -32,15 +26,8 @@ final class LineOutput {
     /** Bytes of the term that the last measured datagram fills. Padding is sent as a header only. */
     private int spanLength;
 
-    LineOutput(final DatagramBatch batch, final DatagramCipher cipher) {
+    LineOutput(final DatagramOutput batch) {
         this.batch = batch;
-        this.cipher = cipher;
-        overhead = cipher == null ? 0 : DatagramLayout.OVERHEAD;
-    }
-
-    /** Sends the waiting datagrams, and then one that is encrypted already. Returns its length, or 0 if the socket is full. */
-    int send(final ByteBuffer message) {
-        return batch.send(message);
     }
 
     /** Sends the batch if this stream has added its last datagram. */
@@ -62,7 +49,8 @@ final class LineOutput {
         final long termPosition = flow.position(DataHeaderFlyweight.termId(term, frames.position()), 0);
         int offset = Math.clamp(flow.addedPosition() - termPosition, frames.position(), end);
         while (offset < end) {
-            final int length = measure(offset, end, flow.mtu());
+            final int fullLength = flow.fullLength();
+            final int length = grow(offset, measure(offset, end, flow.mtu()), Math.min(end - offset, fullLength), flow);
             if (length == 0) {
                 return true; // a client has overwritten its frames
             }
@@ -72,8 +60,8 @@ final class LineOutput {
             }
             datagram.wrap(frames, offset, length);
             final int trimmedLength = ZeroTail.trimmedLength(datagram, length);
-            final boolean isFilled = trimmedLength == length && shouldFill(offset, length, flow);
-            final int room = batch.room((isFilled ? flow.mtu() : trimmedLength) + overhead);
+            final boolean isFilled = trimmedLength == length && shouldFill(offset, length, fullLength, flow);
+            final int room = batch.room(isFilled ? fullLength : trimmedLength);
             if (room == 0) {
                 return false;
             }
@@ -82,12 +70,12 @@ final class LineOutput {
                     : 1;
             if (isFilled) {
                 filled.putBytes(0, term, offset, length);
-                filled.setMemory(length, flow.mtu() - length, (byte) 0);
-                add(filled.byteBuffer(), 0, flow.mtu(), 1, flow);
+                filled.setMemory(length, fullLength - length, (byte) 0);
+                add(filled.byteBuffer(), 0, fullLength, 1, flow);
             } else {
                 add(frames, offset, trimmedLength, count, flow);
             }
-            flow.onSent(trimmedLength, count);
+            flow.onSent(trimmedLength + batch.extraLength(), count);
             flow.onAdded(termPosition + offset, spanLength, count, length - trimmedLength);
             if (parity != null) {
                 for (int i = 0; i < count; i++) {
@@ -125,35 +113,57 @@ final class LineOutput {
         }
     }
 
-    /** Returns whether a datagram is one frame that lacks at most a quarter of the MTU, and whether its stream fills such datagrams. */
-    private boolean shouldFill(final int offset, final int length, final PacedFlow flow) {
+    /**
+     * Returns whether a datagram lacks at most a quarter of its full length, and whether its stream fills such datagrams. Without a path,
+     * the receiver removes filler only after a single frame.
+     */
+    private boolean shouldFill(final int offset, final int length, final int fullLength, final PacedFlow flow) {
         return flow.fillsDatagrams()
-                && flow.mtu() <= filled.capacity()
-                && length < flow.mtu()
-                && length >= flow.mtu() - flow.mtu() / 4
-                && alignedLength(offset) == length;
+                && fullLength <= filled.capacity()
+                && length < fullLength
+                && length >= fullLength - fullLength / 4
+                && (fullLength > flow.mtu() ? length == spanLength : alignedLength(offset) == length);
+    }
+
+    /** Extends a measured datagram by the next frames of data, if its path carries more than the MTU. Frames that end with zeros stay alone. */
+    private int grow(final int offset, final int length, final int limit, final PacedFlow flow) {
+        if (limit <= flow.mtu() || length == 0 || length != spanLength || !endsWithData(offset, length)) {
+            return length;
+        }
+        while (limit - spanLength >= HEADER_LENGTH) {
+            final int next = offset + spanLength;
+            final int frameLength = alignedLength(next);
+            if (frameLength <= 0
+                    || frameLength > limit - spanLength
+                    || FrameDescriptor.frameType(term, next) != HeaderFlyweight.HDR_TYPE_DATA
+                    || !endsWithData(next, frameLength)) {
+                break;
+            }
+            spanLength += frameLength;
+        }
+        return spanLength;
+    }
+
+    /** Returns whether {@link ZeroTail} would omit nothing. */
+    private boolean endsWithData(final int offset, final int length) {
+        final int last = offset + length - FrameDescriptor.FRAME_ALIGNMENT;
+        return (term.getLong(last) | term.getLong(last + 8) | term.getLong(last + 16) | term.getLong(last + 24)) != 0;
     }
 
     private boolean addTrimmed(final ByteBuffer message, final PacedFlow flow) {
         datagram.wrap(message, message.position(), message.remaining());
         final int length = ZeroTail.trimmedLength(datagram, message.remaining());
-        if (batch.room(length + overhead) == 0) {
+        if (batch.room(length) == 0) {
             return false;
         }
         add(message, message.position(), length, 1, flow);
-        flow.onSent(length, 1);
+        flow.onSent(length + batch.extraLength(), 1);
         return true;
     }
 
     /** Adds adjacent datagrams, for which the batch has room. Without keys, they are lost. */
     private void add(final ByteBuffer from, final int offset, final int length, final int count, final PacedFlow flow) {
-        if (cipher == null) {
-            batch.bytes().put(batch.endOffset(), from, offset, count * length);
-        }
-        if (cipher == null
-                || cipher.encryptRun(from, offset, length, count, batch.bytes(), batch.endOffset(), flow.peer())) {
-            batch.added(count * (length + overhead));
-        }
+        batch.add(from, offset, length, count, flow.peer());
         batchFlow = flow;
     }
 

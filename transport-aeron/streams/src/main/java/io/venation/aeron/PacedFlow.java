@@ -8,6 +8,9 @@ import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import io.venation.aeron.internal.NetworkPath;
+import io.venation.aeron.internal.NetworkPaths;
+import io.venation.aeron.internal.PathOutput;
 import io.venation.security.DatagramPeer;
 import java.net.InetSocketAddress;
 import java.nio.ByteOrder;
@@ -37,6 +40,9 @@ final class PacedFlow extends UnicastFlowControl {
     private final SendPacing pacing;
     private final LineOptions options;
     private final Supplier<DatagramPeer> peer;
+    /** Null if the stream uses the socket of its endpoint. */
+    private final NetworkPath path;
+
     private final LineStatus status = new LineStatus();
 
     /** The driver's clock, which also gives the time of {@link #onIdle}. After a pause of the process, it is behind the system's. */
@@ -45,6 +51,13 @@ final class PacedFlow extends UnicastFlowControl {
     private Runnable allocation;
     private PacedSendEndpoint endpoint;
     private NetworkPublication publication;
+    /** Null until the stream is paced. */
+    private LineOutput output;
+    /** Null without a path. */
+    private PathOutput pathOutput;
+
+    private int pathChangeCount;
+    private boolean mayGrow;
     private LineRate rate;
     private RepairQueue repairs;
     /** Null while the stream has no parity. */
@@ -80,8 +93,14 @@ final class PacedFlow extends UnicastFlowControl {
      * Creates the flow of a stream.
      *
      * @param peer returns the receiver of the stream, or null if there is no connection; null if the stream is not encrypted.
+     * @param path to the receiver, or null.
      */
-    PacedFlow(final SendPacing pacing, final LineOptions options, final Supplier<DatagramPeer> peer) {
+    PacedFlow(
+            final SendPacing pacing,
+            final LineOptions options,
+            final Supplier<DatagramPeer> peer,
+            final NetworkPath path) {
+        this.path = path;
         this.pacing = pacing;
         this.options = options;
         this.peer = peer;
@@ -101,6 +120,7 @@ final class PacedFlow extends UnicastFlowControl {
         super.initialize(context, counters, channel, streamId, sessionId, registrationId, firstTermId, termLength);
         clock = context.nanoClock();
         hasTag = channel.channelUri().entityTag() != null;
+        mayGrow = channel.channelUri().containsKey(NetworkPaths.GROWTH_PARAMETER);
         initialTermId = firstTermId;
         termBits = LogBufferDescriptor.positionBitsToShift(termLength);
         pacing.add(channel.canonicalForm(), streamId, sessionId, this);
@@ -110,12 +130,29 @@ final class PacedFlow extends UnicastFlowControl {
     void start(final PacedSendEndpoint sendEndpoint, final NetworkPublication networkPublication) {
         endpoint = sendEndpoint;
         publication = networkPublication;
+        pathOutput = path == null ? null : new PathOutput(path, endpoint.cipher());
         allocation.run(); // its file exists now
     }
 
-    /** Returns the peer that receives the encrypted stream, or null if there is no connection. */
+    /** Returns the peer that receives the stream, or null if it is not encrypted, or there is no connection. */
     DatagramPeer peer() {
-        return peer.get();
+        return peer == null ? null : peer.get();
+    }
+
+    PacedSendEndpoint endpoint() {
+        return endpoint;
+    }
+
+    NetworkPath path() {
+        return path;
+    }
+
+    PathOutput pathOutput() {
+        return pathOutput;
+    }
+
+    LineOutput output() {
+        return output;
     }
 
     boolean isPaced() {
@@ -134,19 +171,36 @@ final class PacedFlow extends UnicastFlowControl {
         return mtu;
     }
 
+    /** Returns up to which length a datagram can take further frames, if the path carries more than the MTU of the stream. */
+    int fullLength() {
+        return path == null || parity != null || !(mayGrow || path.usesTcp())
+                ? mtu
+                : Math.max(1, path.fullLength() / mtu) * mtu;
+    }
+
+    private boolean usesTcp() {
+        return path != null && path.usesTcp();
+    }
+
     void onReport(final DirectBuffer message, final int length) {
         final long nowNs = clock.nanoTime();
         if (rate == null) {
+            output = path == null ? endpoint.output() : new LineOutput(pathOutput);
             beginPacing(nowNs);
             if (!hasTag) {
                 DriverInternals.setRunLength(publication, RUN_LENGTH);
             }
         }
+        if (path != null && path.changeCount() != pathChangeCount) {
+            pathChangeCount = path.changeCount();
+            beginRate(nowNs);
+        }
         chooseFormat(
                 length >= LineReport.END ? message.getInt(LineReport.FEATURES_OFFSET, ByteOrder.LITTLE_ENDIAN) : 0,
                 rate.roundTripNs(),
                 rate.bandwidth());
-        setParity(strength == null ? options.parity() : strength.groupLength(newCount, repairCount));
+        final int groupLength = strength == null ? options.parity() : strength.groupLength(newCount, repairCount);
+        setParity(usesTcp() ? 0 : groupLength);
         arrivedPosition = Math.max(
                 arrivedPosition,
                 position(
@@ -168,10 +222,14 @@ final class PacedFlow extends UnicastFlowControl {
     }
 
     void beginPacing(final long nowNs) {
-        rate = new LineRate(options.bytesPerSecond() / 1e9, nowNs, nowNs);
+        beginRate(nowNs);
         repairs = new RepairQueue();
         strength = options.parity() == LineOptions.PARITY_AUTO ? new ParityStrength() : null;
         omittedBytesAt = new long[PART_COUNT];
+    }
+
+    private void beginRate(final long nowNs) {
+        rate = new LineRate(options.bytesPerSecond() / 1e9, nowNs, nowNs);
     }
 
     private void setParity(final int groupLength) {
@@ -189,6 +247,7 @@ final class PacedFlow extends UnicastFlowControl {
         acceptsShortParity = (features & LineReport.SHORT_PARITY) != 0;
         fillsDatagrams = (features & LineReport.FILLER) != 0
                 && options.bytesPerSecond() == LineOptions.NO_LIMIT
+                && !usesTcp()
                 && roundTripNs <= FILLER_ROUND_TRIP_NS
                 && bandwidth >= FILLER_RATE;
     }
@@ -281,14 +340,17 @@ final class PacedFlow extends UnicastFlowControl {
             endpoint.sendSetups();
         }
         if (!isPaced()) {
+            if (pathOutput != null) {
+                pathOutput.flush();
+            }
             return senderLimit;
         }
         // If there is room for the next datagram, none waits.
         if (parity != null && !parity.isEmpty() && senderLimit - senderPosition >= mtu) {
-            endpoint.output().addParity(this);
+            output.addParity(this);
         }
         final int budget = repair(rate.budget(nowNs));
-        endpoint.output().flush(this);
+        output.flush(this);
         final long windowLength = rate.windowLength() + omittedBytes - omittedBytesAt[part(arrivedPosition)];
         return repairs.isEmpty()
                 ? Math.clamp(

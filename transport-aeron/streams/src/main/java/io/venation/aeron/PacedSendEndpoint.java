@@ -12,6 +12,8 @@ import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import io.venation.aeron.internal.DatagramBatch;
+import io.venation.aeron.internal.SocketOutput;
 import io.venation.security.DatagramCipher;
 import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramLayout;
@@ -31,13 +33,16 @@ import org.agrona.concurrent.status.AtomicCounter;
  * Sends the datagrams of one socket. It passes requests for repairs and {@link LineReport}s on to the {@link PacedFlow}
  * of their stream.
  *
- * <p>On an encrypted socket, each stream has its own {@link PacedFlow#peer}.
+ * <p>On an encrypted socket, each stream has its own {@link PacedFlow#peer}. A stream with a {@link PacedFlow#path} does not use the
+ * socket at all.
  *
  * <p>One thread: the driver's sender.
  */
 final class PacedSendEndpoint extends SendChannelEndpoint {
     /** Result of {@link #repair} if the socket is full. */
     static final int BLOCKED = -1;
+
+    private static final int NO_KEYS = -1;
 
     /** Position of session and stream in all messages that a receiver sends, and in replies to them. */
     private static final int ANSWER_IDS_OFFSET = HeaderFlyweight.MIN_HEADER_LENGTH;
@@ -58,7 +63,9 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
     private final ByteBuffer copy;
 
     private final UnsafeBuffer datagram = new UnsafeBuffer(0, 0);
-    /** Null until a stream of this socket is paced. */
+    /** Both are null until a stream of this socket is paced. */
+    private DatagramBatch batch;
+
     private LineOutput output;
     /** The stream of the running {@link #repair}, or null. */
     private PacedFlow repairedFlow;
@@ -88,6 +95,15 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
         if (cipher != null) {
             ChannelKeys.mark(status);
         }
+    }
+
+    /** Returns null if the socket is not encrypted. */
+    DatagramCipher cipher() {
+        return cipher;
+    }
+
+    InetSocketAddress destination() {
+        return connectAddress;
     }
 
     boolean isEncrypted() {
@@ -139,37 +155,46 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
     }
 
     /** Sends a datagram, encrypted if the socket is. Without keys, the datagram is lost. */
-    private int transmit(final ByteBuffer message) {
-        if (cipher == null) {
-            return write(message);
-        }
+    private int transmit(final ByteBuffer message, final PacedFlow flow, final boolean isSetup) {
         final int length = message.remaining();
         if (copy != null) {
             shared = message;
             final int encryptedLength = length + DatagramLayout.OVERHEAD;
             return super.send(copy.clear().limit(encryptedLength)) == encryptedLength ? length : 0;
         }
-        datagram.wrap(message, message.position(), length);
-        final PacedFlow flow = flow(
-                FrameDescriptor.frameType(datagram, 0) == HeaderFlyweight.HDR_TYPE_RTTM
-                        ? ANSWER_IDS_OFFSET
-                        : DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET);
+        final int result = trySend(message, flow);
+        if (isSetup && flow != null && cipher != null && result != length) {
+            setups.computeIfAbsent(flow, ignored -> copyOf(message));
+        }
+        return result == NO_KEYS ? length : result;
+    }
+
+    /** Returns the length, 0 if the datagram must wait, or {@link #NO_KEYS}. */
+    private int trySend(final ByteBuffer message, final PacedFlow flow) {
+        final int length = message.remaining();
+        if (flow != null && flow.path() != null) {
+            return flow.pathOutput().send(message, flow.peer()) ? length : 0;
+        }
+        if (cipher == null) {
+            return write(message);
+        }
         final ByteBuffer encrypted = flow == null ? null : cipher.encrypt(message, flow.peer());
         if (encrypted == null) {
-            if (flow != null && FrameDescriptor.frameType(datagram, 0) == HeaderFlyweight.HDR_TYPE_SETUP) {
-                setups.computeIfAbsent(flow, ignored -> copyOf(message));
-            }
-            return length;
+            return NO_KEYS;
         }
         return write(encrypted) == length + DatagramLayout.OVERHEAD ? length : 0;
     }
 
     private int write(final ByteBuffer message) {
-        return output == null ? super.send(message) : output.send(message);
+        return batch == null ? super.send(message) : batch.send(message);
     }
 
-    /** Returns the output of the paced streams, once one of them has received a report. */
+    /** Returns the output of the paced streams that use this socket. */
     LineOutput output() {
+        if (output == null) {
+            batch = new DatagramBatch(sendDatagramChannel, super::send);
+            output = new LineOutput(new SocketOutput(batch, cipher));
+        }
         return output;
     }
 
@@ -197,11 +222,7 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
     /** Sends the first messages of the streams that have waited for the keys of their peers. */
     void sendSetups() {
         if (!setups.isEmpty()) {
-            setups.entrySet().removeIf(setup -> {
-                final ByteBuffer encrypted =
-                        cipher.encrypt(setup.getValue(), setup.getKey().peer());
-                return encrypted != null && write(encrypted) > 0;
-            });
+            setups.entrySet().removeIf(setup -> trySend(setup.getValue(), setup.getKey()) > 0);
         }
     }
 
@@ -212,17 +233,23 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
                 pacing.flow(udpChannel().canonicalForm(), publication.streamId(), publication.sessionId());
         if (flow != null) {
             flow.start(this, publication);
-            flows.put(Hashing.compoundKey(publication.streamId(), publication.sessionId()), flow);
+            final long key = Hashing.compoundKey(publication.streamId(), publication.sessionId());
+            flows.put(key, flow);
+            if (flow.path() != null) {
+                pacing.answers().add(key, flow, context);
+            }
         }
     }
 
     @Override
     public void unregisterForSend(final NetworkPublication publication) {
-        final PacedFlow flow = flows.remove(Hashing.compoundKey(publication.streamId(), publication.sessionId()));
+        final long key = Hashing.compoundKey(publication.streamId(), publication.sessionId());
+        final PacedFlow flow = flows.remove(key);
         if (flow != null) {
             setups.remove(flow);
+            pacing.answers().remove(key, flow);
             if (flow.isPaced()) {
-                output.flush(flow);
+                flow.output().flush(flow);
             }
         }
         super.unregisterForSend(publication);
@@ -250,9 +277,6 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
         if (flow != null) {
             flow.trimWindow(message);
             if (length >= LineReport.FEATURES_OFFSET && flow.mtu() > 0) {
-                if (output == null) {
-                    output = new LineOutput(new DatagramBatch(sendDatagramChannel, super::send), cipher);
-                }
                 flow.onReport(buffer, length);
             }
         }
@@ -287,7 +311,7 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
     public int send(final ByteBuffer buffer) {
         final int length = buffer.remaining();
         if (repairedFlow != null) {
-            final int spanLength = output.addRepair(buffer, repairedFlow);
+            final int spanLength = repairedFlow.output().addRepair(buffer, repairedFlow);
             repairedLength = spanLength == BLOCKED ? BLOCKED : repairedLength + spanLength;
             return spanLength > 0 ? length : 0;
         }
@@ -295,17 +319,16 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
         final int type = FrameDescriptor.frameType(datagram, 0);
         final boolean hasFrames = (type == HeaderFlyweight.HDR_TYPE_DATA || type == HeaderFlyweight.HDR_TYPE_PAD)
                 && DataHeaderFlyweight.fragmentLength(datagram, 0) > 0;
-        if (type == HeaderFlyweight.HDR_TYPE_SETUP) {
-            final PacedFlow flow = flow(DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET);
-            if (flow != null) {
-                flow.onOwnSetup(new SetupFlyweight(datagram));
-            }
-        } else if (hasFrames && output != null) {
-            final PacedFlow flow = flow(DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET);
-            if (flow != null && flow.isPaced()) {
-                return output.addNew(buffer, flow) ? length : 0;
-            }
+        final PacedFlow flow = flow(
+                type == HeaderFlyweight.HDR_TYPE_RTTM
+                        ? ANSWER_IDS_OFFSET
+                        : DataHeaderFlyweight.SESSION_ID_FIELD_OFFSET);
+        final boolean isSetup = type == HeaderFlyweight.HDR_TYPE_SETUP;
+        if (flow != null && isSetup) {
+            flow.onOwnSetup(new SetupFlyweight(datagram));
+        } else if (flow != null && hasFrames && flow.isPaced()) {
+            return flow.output().addNew(buffer, flow) ? length : 0;
         }
-        return transmit(buffer);
+        return transmit(buffer, flow, isSetup);
     }
 }

@@ -1,5 +1,6 @@
 package io.venation.aeron;
 
+import io.venation.aeron.internal.RawSocketOption;
 import io.venation.nativehash.NativeLibrary;
 import io.venation.nativehash.internal.Sockets;
 import java.net.Inet6Address;

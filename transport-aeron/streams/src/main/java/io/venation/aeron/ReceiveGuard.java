@@ -9,6 +9,7 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ReceiveChannelEndpointSupplier;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
+import io.venation.aeron.internal.NetworkPaths;
 import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramPeer;
 import java.net.InetAddress;
@@ -41,6 +42,7 @@ final class ReceiveGuard implements ReceiveChannelEndpointSupplier, CongestionCo
     private final ReceiveMemory memory;
     private final DatagramKeys keys;
     private final ChannelNodes nodes;
+    private final NetworkPaths paths;
     private final NanoClock clock;
     private final CongestionControlSupplier congestionControls = new DefaultCongestionControlSupplier();
     private final List<GuardedReceiveEndpoint> endpoints = new CopyOnWriteArrayList<>();
@@ -58,14 +60,25 @@ final class ReceiveGuard implements ReceiveChannelEndpointSupplier, CongestionCo
      * @param memory for all images of the driver.
      * @param keys   for encrypted channels.
      * @param nodes  of the network, or null.
+     * @param paths  of the driver.
      * @param clock  for the interval between reports.
      */
-    ReceiveGuard(final ReceiveMemory memory, final DatagramKeys keys, final ChannelNodes nodes, final NanoClock clock) {
+    ReceiveGuard(
+            final ReceiveMemory memory,
+            final DatagramKeys keys,
+            final ChannelNodes nodes,
+            final NetworkPaths paths,
+            final NanoClock clock) {
+        this.paths = paths;
         this.memory = memory;
         this.keys = keys;
         this.nodes = nodes;
         this.clock = clock;
         nextReportNs = clock.nanoTime();
+    }
+
+    NetworkPaths paths() {
+        return paths;
     }
 
     ReceiveMemory memory() {

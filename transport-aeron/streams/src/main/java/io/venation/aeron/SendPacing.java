@@ -7,6 +7,8 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.SendChannelEndpointSupplier;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
+import io.venation.aeron.internal.NetworkPath;
+import io.venation.aeron.internal.NetworkPaths;
 import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramPeer;
 import java.util.Map;
@@ -29,6 +31,8 @@ final class SendPacing implements SendChannelEndpointSupplier, FlowControlSuppli
     private final LineOptions options;
     private final DatagramKeys keys;
     private final ChannelNodes nodes;
+    private final NetworkPaths paths;
+    private final PathAnswers answers;
 
     /**
      * Creates the pacing of a driver without streams.
@@ -36,11 +40,18 @@ final class SendPacing implements SendChannelEndpointSupplier, FlowControlSuppli
      * @param options of all streams.
      * @param keys    for encrypted channels.
      * @param nodes   of the network, or null.
+     * @param paths   of the driver.
      */
-    SendPacing(final LineOptions options, final DatagramKeys keys, final ChannelNodes nodes) {
+    SendPacing(final LineOptions options, final DatagramKeys keys, final ChannelNodes nodes, final NetworkPaths paths) {
         this.options = options;
         this.keys = keys;
         this.nodes = nodes;
+        this.paths = paths;
+        answers = new PathAnswers(paths);
+    }
+
+    PathAnswers answers() {
+        return answers;
     }
 
     /** Returns the nodes of the network, or null. */
@@ -97,6 +108,17 @@ final class SendPacing implements SendChannelEndpointSupplier, FlowControlSuppli
             throw new IllegalArgumentException(channel.originalUriString() + ": another stream to this address is "
                     + (peer == null ? "" : "not ") + "encrypted. Close it first");
         }
-        return new PacedFlow(this, options, peer);
+        return new PacedFlow(this, options, peer, path(channel));
+    }
+
+    /** Returns the path of a channel, or null if its datagrams use its own socket. */
+    private NetworkPath path(final UdpChannel channel) {
+        final String id = channel.channelUri().get(NetworkPaths.PATH_PARAMETER);
+        final NetworkPath path = id == null ? null : paths.find(Integer.parseInt(id));
+        if (id != null && path == null) {
+            throw new IllegalArgumentException(
+                    NetworkPaths.PATH_PARAMETER + "=" + id + ": the connection to this peer has ended");
+        }
+        return path;
     }
 }

@@ -33,7 +33,7 @@ final class SocketPoll implements Function<ByteBuffer, InetSocketAddress> {
     SocketPoll(final Function<ByteBuffer, InetSocketAddress> socket, final NanoClock clock, final IdleStrategy idle) {
         this.socket = socket;
         this.clock = clock;
-        this.idle = idle instanceof final DriverIdleStrategy driver ? driver : null;
+        this.idle = WorkingIdleStrategy.unwrap(idle) instanceof final DriverIdleStrategy driver ? driver : null;
         emptyNs = clock.nanoTime() - PAUSE_NS;
     }
 

@@ -24,7 +24,7 @@ final class SocketWait implements AutoCloseable {
 
     /** Wakes a driver when a datagram arrives at one of its sockets, if its idle strategy waits for that. */
     static void watch(final DatagramChannel socket, final MediaDriver.Context context) {
-        if (context.sharedIdleStrategy() instanceof final DriverIdleStrategy driver) {
+        if (WorkingIdleStrategy.unwrap(context.sharedIdleStrategy()) instanceof final DriverIdleStrategy driver) {
             try {
                 socket.register(driver.socketWait().sockets, SelectionKey.OP_READ);
             } catch (final IOException e) {
@@ -37,7 +37,7 @@ final class SocketWait implements AutoCloseable {
 
     /** Ends {@link #watch} for a socket that Aeron is about to close. */
     static void unwatch(final DatagramChannel socket, final MediaDriver.Context context) {
-        if (context.sharedIdleStrategy() instanceof final DriverIdleStrategy driver) {
+        if (WorkingIdleStrategy.unwrap(context.sharedIdleStrategy()) instanceof final DriverIdleStrategy driver) {
             final SelectionKey key = socket.keyFor(driver.socketWait().sockets);
             if (key != null) {
                 key.cancel();
@@ -48,7 +48,7 @@ final class SocketWait implements AutoCloseable {
 
     /** Frees the ports of a driver's closed sockets, which its selector would keep until the next sleep. */
     static void release(final MediaDriver.Context context) {
-        if (context.sharedIdleStrategy() instanceof final DriverIdleStrategy driver) {
+        if (WorkingIdleStrategy.unwrap(context.sharedIdleStrategy()) instanceof final DriverIdleStrategy driver) {
             try {
                 driver.socketWait().sockets.selectNow(_ -> {});
             } catch (final IOException e) {

@@ -52,6 +52,19 @@ final class ZeroTail {
         return declaredLength;
     }
 
+    /** Returns the length of a datagram without the {@linkplain LineReport#FILLER filler} after its frames of data. */
+    static int withoutFiller(final UnsafeBuffer datagram, final int length) {
+        int end = 0;
+        while (length - end >= DataHeaderFlyweight.HEADER_LENGTH) {
+            final int frameLength = DataHeaderFlyweight.fragmentLength(datagram, end);
+            if (frameLength <= 0 || frameLength > length - end) {
+                return frameLength == 0 && end > 0 ? end : length;
+            }
+            end += BitUtil.align(frameLength, UNIT);
+        }
+        return length;
+    }
+
     /** Returns the aligned length of the first frame, or 0 if a sender never trims such a frame. */
     private static int declaredLength(final UnsafeBuffer datagram) {
         final int type = FrameDescriptor.frameType(datagram, 0);

@@ -2,9 +2,11 @@ package io.venation.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.venation.codec.security.DatagramsDecoder;
 import io.venation.codec.security.EndDecoder;
 import io.venation.codec.security.KeyNumbersDecoder;
 import io.venation.codec.security.MessageHeaderDecoder;
+import io.venation.security.internal.TunnelEnd;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +39,12 @@ final class ConnectionInput {
     }
 
     /** The first message of a peer. */
-    record Greeting(long clientId, KeyNumbers numbers) {}
+    record Greeting(long clientId, KeyNumbers numbers, int features) {
+        /** Creates the greeting of this end. */
+        static Greeting of(final long clientId, final KeyNumbers numbers, final ConnectionHandler handler) {
+            return new Greeting(clientId, numbers, handler instanceof final TunnelEnd end ? end.features() : 0);
+        }
+    }
 
     private final DataInputStream input;
     private final NanoClock clock;
@@ -71,7 +78,7 @@ final class ConnectionInput {
             throw new RefusedException(reason(end));
         }
         if (header.templateId() != KeyNumbersDecoder.TEMPLATE_ID
-                || header.blockLength() < KeyNumbersDecoder.BLOCK_LENGTH) {
+                || header.blockLength() < KeyNumbersDecoder.featuresEncodingOffset()) {
             throw invalid();
         }
         final KeyNumbersDecoder decoder = new KeyNumbersDecoder()
@@ -79,7 +86,12 @@ final class ConnectionInput {
         if (decoder.sender() == decoder.receiver()) {
             throw invalid();
         }
-        return new Greeting(decoder.clientId(), new KeyNumbers((int) decoder.sender(), (int) decoder.receiver()));
+        final boolean hasFeatures = header.version() >= KeyNumbersDecoder.featuresSinceVersion()
+                && header.blockLength() >= KeyNumbersDecoder.BLOCK_LENGTH;
+        return new Greeting(
+                decoder.clientId(),
+                new KeyNumbers((int) decoder.sender(), (int) decoder.receiver()),
+                hasFeatures ? (int) decoder.features() : 0);
     }
 
     /**
@@ -99,6 +111,10 @@ final class ConnectionInput {
                 handler.onMessage(buffer, end);
             } else if (header.templateId() == EndDecoder.TEMPLATE_ID) {
                 return reason(end);
+            } else if (header.templateId() == DatagramsDecoder.TEMPLATE_ID
+                    && handler instanceof final TunnelEnd tunnel) {
+                final int start = MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength();
+                tunnel.onDatagrams(buffer, start, end - start);
             }
         }
     }

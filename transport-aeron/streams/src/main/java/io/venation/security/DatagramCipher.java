@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -26,6 +27,8 @@ public final class DatagramCipher {
     /** Key of the last datagram that was decrypted. */
     private ReceiveKey lastKey;
 
+    private Predicate<DatagramPeer> sendsAnswers = _ -> false;
+
     /**
      * Creates a cipher for a socket.
      *
@@ -46,6 +49,19 @@ public final class DatagramCipher {
         this.socket = socket;
         this.clock = clock;
         this.refusals = refusals;
+    }
+
+    /**
+     * Lets a receiving socket also accept the answers of some peers, which have the keys of sending endpoints.
+     *
+     * @param peers returns whether a peer sends all its datagrams to this socket.
+     */
+    public void acceptAnswers(final Predicate<DatagramPeer> peers) {
+        sendsAnswers = peers;
+    }
+
+    private boolean belongsHere(final ReceiveKey key) {
+        return key.isForSender() == isSender || (!isSender && sendsAnswers.test(key.peer()));
     }
 
     /** Returns a buffer for any datagram. */
@@ -177,7 +193,7 @@ public final class DatagramCipher {
         final boolean fits = plainLength >= 0 && (long) plainLength * count <= contents.limit() - contentsOffset;
         final ReceiveKey key =
                 fits ? keys.receiveKey(datagrams.getInt(offset + DatagramLayout.KEY_NUMBER_OFFSET)) : null;
-        final int acceptedCount = key == null || key.isForSender() != isSender
+        final int acceptedCount = key == null || !belongsHere(key)
                 ? 0
                 : key.decrypt(datagrams, offset, plainLength, count, contents, contentsOffset);
         if (acceptedCount == 0) {

@@ -17,6 +17,17 @@ public final class PeerAddress extends InetSocketAddress {
     }
 
     /**
+     * Returns the source of a datagram that has arrived over the TLS connection of a peer.
+     *
+     * @param address of the other end of the connection.
+     * @param peer    that the connection has authenticated.
+     * @return the address with the peer.
+     */
+    public static PeerAddress of(final InetSocketAddress address, final DatagramPeer peer) {
+        return new PeerAddress(address, peer);
+    }
+
+    /**
      * Returns the peer at an address.
      *
      * @param address any address.

@@ -9,7 +9,7 @@ import java.util.List;
  * Decrypts the datagrams that arrive under one key number. It accepts the current key of the chain, the one before,
  * for datagrams that are late, and {@value #NEXT_LIMIT} keys after it, with which it moves on.
  *
- * <p>One thread: the driver's sender or its receiver.
+ * <p>The driver's sender or its receiver uses a key. Both can use that of a peer's answers, if they arrive at different sockets.
  */
 final class ReceiveKey {
     /**
@@ -44,6 +44,10 @@ final class ReceiveKey {
         current = ChainKey.first(first);
     }
 
+    DatagramPeer peer() {
+        return peer;
+    }
+
     boolean isForSender() {
         return isForSender;
     }
@@ -56,7 +60,7 @@ final class ReceiveKey {
      * @param contents  direct; receives them without gaps.
      * @return the number of accepted datagrams; 0 if the first is forged, repeated or too old.
      */
-    int decrypt(
+    synchronized int decrypt(
             final ByteBuffer datagrams,
             final int offset,
             final int length,
@@ -116,7 +120,7 @@ final class ReceiveKey {
     }
 
     /** Returns the address of a datagram that {@link #decrypt} has accepted, with its peer. */
-    PeerAddress source(final InetSocketAddress address) {
+    synchronized PeerAddress source(final InetSocketAddress address) {
         if (source == null || !source.equals(address)) {
             source = new PeerAddress(address, peer);
         }

@@ -232,14 +232,13 @@ public final class SecureClient implements AutoCloseable {
         final SecureConnection connected = authenticate(attempt);
         connected.recordNewKey(keys);
         expectedNode = connected.peer(); // the handler continues with the same node only
-        connected.sendGreeting(new Greeting(clientId, handler.onConnect(connected)));
+        connected.sendGreeting(Greeting.of(clientId, handler.onConnect(connected), handler));
         final Greeting greeting = readGreeting(connected);
         attempt.setSoTimeout(0); // from now on, the timer detects a lost connection
         connection = connected;
         isConnected = true;
         pauseLimitNs = INTERVAL_NS;
-        handler.onReady(connected, greeting.numbers());
-        handler.onOpen(connected);
+        connected.open(handler, greeting);
         throw new RefusalException(name + " " + connected.input().readEnd(handler));
     }
 

@@ -2,13 +2,16 @@ package io.venation.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.venation.codec.security.DatagramsEncoder;
 import io.venation.codec.security.EndEncoder;
 import io.venation.codec.security.HeartbeatEncoder;
 import io.venation.codec.security.KeyNumbersEncoder;
 import io.venation.codec.security.MessageHeaderEncoder;
 import io.venation.security.ConnectionInput.Greeting;
+import io.venation.security.internal.TunnelEnd;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -207,7 +210,8 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
                 .wrapAndApplyHeader(out, Short.BYTES, new MessageHeaderEncoder())
                 .clientId(greeting.clientId())
                 .sender(greeting.numbers().sender() & 0xFFFF_FFFFL)
-                .receiver(greeting.numbers().receiver() & 0xFFFF_FFFFL);
+                .receiver(greeting.numbers().receiver() & 0xFFFF_FFFFL)
+                .features(greeting.features() & 0xFFFF_FFFFL);
         send(out, encoder.encodedLength());
         isWriting.set(false);
     }
@@ -238,6 +242,25 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
         } finally {
             sending.unlock();
         }
+    }
+
+    /** Lets a handler send, after both greetings. */
+    void open(final ConnectionHandler handler, final Greeting greeting) {
+        if (handler instanceof final TunnelEnd end) {
+            end.onFeatures(greeting.features(), (InetSocketAddress) socket.getRemoteSocketAddress());
+        }
+        handler.onReady(this, greeting.numbers());
+        if (handler instanceof final TunnelEnd end) {
+            end.onTunnel(this::sendDatagrams);
+        }
+        handler.onOpen(this);
+    }
+
+    private void sendDatagrams(final byte[] message, final int end) throws IOException {
+        final UnsafeBuffer out = new UnsafeBuffer(message);
+        new DatagramsEncoder().wrapAndApplyHeader(out, Short.BYTES, new MessageHeaderEncoder());
+        send(out, end - TunnelEnd.Output.OFFSET);
+        hasSent = true;
     }
 
     /** Returns the messages of the peer. */

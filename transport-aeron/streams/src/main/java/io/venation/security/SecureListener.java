@@ -295,20 +295,18 @@ public final class SecureListener implements AutoCloseable {
 
     private void greet(final ClientId id, final SecureConnection connection, final Greeting greeting)
             throws IOException {
-        final KeyNumbers numbers = connect(id, connection);
-        connection.sendGreeting(new Greeting(greeting.clientId(), numbers)); // without the lock, because it can block
+        connection.sendGreeting(connect(id, connection)); // without the lock, because it can block
         synchronized (this) {
             final Client client = clients.get(id);
             if (client == null || client.connection != connection) {
                 throw new IOException("closed");
             }
-            client.handler.onReady(connection, greeting.numbers());
-            client.handler.onOpen(connection);
+            connection.open(client.handler, greeting);
         }
     }
 
-    /** Makes a connection the current one of its client. Returns the numbers under which this end receives. */
-    private synchronized KeyNumbers connect(final ClientId id, final SecureConnection connection) throws IOException {
+    /** Makes a connection the current one of its client. Returns the greeting of this end. */
+    private synchronized Greeting connect(final ClientId id, final SecureConnection connection) throws IOException {
         if (isClosed) {
             throw new IOException("closed");
         }
@@ -337,7 +335,7 @@ public final class SecureListener implements AutoCloseable {
         }
         client.connection = connection;
         client.isLost = false;
-        return client.handler.onConnect(connection);
+        return Greeting.of(id.number, client.handler.onConnect(connection), client.handler);
     }
 
     private synchronized ConnectionHandler client(final ClientId id) throws IOException {

@@ -10,6 +10,8 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
+import io.venation.aeron.internal.NetworkPaths;
+import io.venation.aeron.internal.RawSocketOption;
 import io.venation.nativehash.NativeLibrary;
 import io.venation.security.DatagramCipher;
 import io.venation.security.DatagramKeys;
@@ -114,6 +116,7 @@ final class JoinedDatagramsTest {
                 new ReceiveMemory(new ReceiveLimits(TERM_LENGTH, 32L * TERM_LENGTH), 0, System::nanoTime),
                 keys,
                 null,
+                new NetworkPaths("", System::nanoTime, () -> {}),
                 System::nanoTime);
         final MediaDriver.Context context = new MediaDriver.Context();
         if (mode == ThreadingMode.SHARED) {

@@ -14,6 +14,8 @@ import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import io.venation.aeron.internal.DatagramBatch;
+import io.venation.aeron.internal.SocketOutput;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -184,7 +186,7 @@ final class LineOutputTest {
             frame.termOffset(end).headerType(HeaderFlyweight.HDR_TYPE_DATA).frameLength(length);
             end += length;
         }
-        final PacedFlow flow = new PacedFlow(null, new LineOptions(LineOptions.NO_LIMIT, 0), null);
+        final PacedFlow flow = new PacedFlow(null, new LineOptions(LineOptions.NO_LIMIT, 0), null, null);
         flow.onOwnSetup(new SetupFlyweight(ByteBuffer.allocate(SetupFlyweight.HEADER_LENGTH)).mtuLength(MTU));
         flow.beginPacing(0);
         flow.chooseFormat(features, roundTripMs * 1_000_000, megabits / 8_000.0);
@@ -201,7 +203,7 @@ final class LineOutputTest {
                 }
                 return length;
             });
-            final LineOutput output = new LineOutput(batch, null);
+            final LineOutput output = new LineOutput(new SocketOutput(batch, null));
             int refusalCount = 0;
             while (!output.addNew(term.limit(end).position(0), flow)) {
                 refusalCount++;
@@ -222,6 +224,7 @@ final class LineOutputTest {
                 .aeronDirectoryName(folder.resolve("driver").toString())
                 .threadingMode(ThreadingMode.INVOKER))) {
             assertNotNull(DriverInternals.commands(own.context()));
+            assertNotNull(DriverInternals.conductor(own.context()));
         }
     }
 }

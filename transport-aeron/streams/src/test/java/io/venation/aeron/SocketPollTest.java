@@ -37,7 +37,7 @@ final class SocketPollTest {
     private final Queue<InetSocketAddress> waiting = new ArrayDeque<>();
 
     private final ReceiveGuard guard = new ReceiveGuard(
-            new ReceiveMemory(ReceiveLimits.ofProperties(), 0, clock), new DatagramKeys(), null, clock);
+            new ReceiveMemory(ReceiveLimits.ofProperties(), 0, clock), new DatagramKeys(), null, null, clock);
     private final MediaDriver.Context context = new MediaDriver.Context();
     private final SocketWait wait = new SocketWait();
     private final IdleStrategy idle =

@@ -42,7 +42,8 @@ public final class ConfigFile {
             "parity",
             "rate",
             "receive-port",
-            "restart");
+            "restart",
+            "tcp");
 
     @Option(
             names = NAME,

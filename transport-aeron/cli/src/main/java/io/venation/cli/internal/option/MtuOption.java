@@ -19,7 +19,8 @@ public final class MtuOption {
             paramLabel = "BYTES",
             description =
                     "Size of UDP datagrams, a multiple of 32 (default 62,400 on loopback or the value of --profile, 1,408 on IPv6, 1,440 elsewhere)."
-                            + " Below 12,480, frames are sent in fragments.")
+                            + " Below 12,480, frames are sent in fragments. Datagrams that are too long for the path are split."
+                            + " Without this option, they grow on a path with jumbo frames.")
     void set(final int value) {
         if (!ChannelLimits.isMtu(value)) {
             throw new ParameterException(spec.commandLine(), "--mtu=" + value + ": must be " + ChannelLimits.MTU_RULE);

@@ -10,10 +10,12 @@ import io.venation.security.KeyDirectory;
 import io.venation.security.TrustedNode;
 import io.venation.session.NodeConnections;
 import io.venation.session.SessionEndpoint;
+import io.venation.session.TcpFallback;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.agrona.concurrent.SystemNanoClock;
 import picocli.CommandLine.Mixin;
@@ -49,6 +51,27 @@ public final class NetworkOption {
                     "Outside loopback, neither authenticate nor encrypt. Both ends need this option. Use it only in a"
                             + " closed network.")
     private boolean isOpen;
+
+    /** Null if the option is absent. */
+    private TcpFallback tcp;
+
+    @Option(
+            names = "--tcp",
+            paramLabel = "WHEN",
+            description =
+                    "When data travels over the TCP connection instead of UDP: auto (while UDP is blocked, the default),"
+                            + " never or always. Needs keys.")
+    void tcp(final String value) {
+        try {
+            tcp = TcpFallback.valueOf(value.toUpperCase(Locale.ROOT));
+        } catch (final IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), "--tcp=" + value + ": must be auto, never or always", e);
+        }
+    }
+
+    private TcpFallback tcp() {
+        return tcp == null ? TcpFallback.ofProperties() : tcp;
+    }
 
     private KeyDirectory keys;
 
@@ -134,6 +157,12 @@ public final class NetworkOption {
                                     + ", which is identified by its key");
         }
         if (isOpen || directory == null && address.node() == null && isLoopback) {
+            if (tcp == TcpFallback.ALWAYS) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "--tcp=always: a connection without keys has no TCP. "
+                                + (isOpen ? "Remove --open" : "Add --keys DIR"));
+            }
             if (!isLoopback && danger != null) {
                 Console.of(spec)
                         .error("warning: " + address.host()
@@ -156,8 +185,8 @@ public final class NetworkOption {
     }
 
     /** Returns the connections of a driver. The arguments and the result are null if the connections are open. */
-    public static NodeConnections connections(final EmbeddedDriver driver, final KeyDirectory keys) {
-        return keys == null ? null : new NodeConnections(driver, keys, SystemNanoClock.INSTANCE);
+    public NodeConnections connections(final EmbeddedDriver driver, final KeyDirectory keys) {
+        return keys == null ? null : new NodeConnections(driver, keys, SystemNanoClock.INSTANCE, tcp());
     }
 
     /**
@@ -167,7 +196,7 @@ public final class NetworkOption {
     public NodeConnections connect(final HostPort address, final SessionEndpoint listener, final KeyDirectory own) {
         final EarlySocket socket = address.equals(earlyAddress) ? early : null;
         earlyAddress = null;
-        return own == null ? null : NodeConnections.begin(listener, socket, own, SystemNanoClock.INSTANCE);
+        return own == null ? null : NodeConnections.begin(listener, socket, own, SystemNanoClock.INSTANCE, tcp());
     }
 
     /** Returns the part of a greeting that tells how many nodes can connect, for example {@code " from 1 trusted node"}. */

@@ -159,7 +159,7 @@ public final class LinkSinkCommand extends StorageCommand {
         receivePort.requireFree();
         Signals.defer();
         try (EmbeddedDriver driver = EmbeddedDriver.launch();
-                NodeConnections nodes = NetworkOption.connections(driver, keys);
+                NodeConnections nodes = network.connections(driver, keys);
                 PageServer page = pageOption.openLink(directories, names, new CounterMetrics(driver.aeron()))) {
             return ServeRunner.run(
                     new LinkSink(

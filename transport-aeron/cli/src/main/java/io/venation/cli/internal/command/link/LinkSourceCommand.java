@@ -75,7 +75,7 @@ public final class LinkSourceCommand extends StorageCommand {
         final SessionEndpoint endpoint = listen.toListen();
         Signals.defer();
         try (EmbeddedDriver driver = EmbeddedDriver.launch(line.options(), EmbeddedDriver.LOCAL_SILENCE_NS);
-                NodeConnections nodes = NetworkOption.connections(driver, keys);
+                NodeConnections nodes = network.connections(driver, keys);
                 PageServer page = pageOption.openLink(
                         directories,
                         directories.stream().map(LinkSource::streamName).toList(),

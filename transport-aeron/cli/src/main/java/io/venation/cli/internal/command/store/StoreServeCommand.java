@@ -105,7 +105,7 @@ public final class StoreServeCommand extends SingleStoreCommand {
         final SessionEndpoint endpoint = listen.toListen();
         Signals.defer();
         try (EmbeddedDriver driver = listen.launchDriver(line.options());
-                NodeConnections nodes = NetworkOption.connections(driver, keys);
+                NodeConnections nodes = network.connections(driver, keys);
                 PageServer page = pageOption.open(directory(), new CounterMetrics(driver.aeron()), sessions)) {
             return ServeRunner.run(
                     new ServeAgent(

@@ -135,7 +135,7 @@ final class StoreSources implements AutoCloseable {
                     MappedFrameStore::prepare, Thread.ofPlatform().daemon()::start);
         }
         if (nodes == null) {
-            nodes = NetworkOption.connections(driver, keys);
+            nodes = network.connections(driver, keys);
         }
         try {
             final StoreClient frames = new StoreClient(

@@ -1,4 +1,4 @@
-package io.venation.aeron;
+package io.venation.aeron.internal;
 
 import io.venation.security.DatagramLayout;
 import java.io.IOException;
@@ -7,19 +7,15 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
 import java.util.function.ToIntFunction;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends several datagrams with one system call. The caller writes them into its buffer. Linux divides a buffer into datagrams of equal length, of which the last can be
  * shorter ({@code UDP_SEGMENT} in udp(7)). The datagrams of a sealed frame have this form. If the system or the network
  * interface refuses such a buffer, each datagram takes a call of its own.
  *
- * <p>All datagrams of the socket must pass through this object, because the length is a setting of the socket. They leave in
- * their order. One thread: the driver's sender. Allocates only when the length changes.
+ * <p>The datagrams leave in their order. One thread: the driver's sender. Allocates only when the length changes.
  */
-final class DatagramBatch {
-    private static final Logger LOGGER = LoggerFactory.getLogger(DatagramBatch.class);
+public final class DatagramBatch {
     /** The limit of Linux. */
     private static final int COUNT_LIMIT = 64;
 
@@ -27,11 +23,37 @@ final class DatagramBatch {
     /** A single error can belong to an earlier datagram. */
     private static final int REFUSAL_LIMIT = 2;
 
-    private static final int SOL_UDP = 17;
-    private static final int UDP_SEGMENT = 103;
+    /** After the refusals, so many batches leave as single datagrams. The reason can pass, as the MTU of a path does. */
+    private static final int REFUSED_BATCHES = 1_000;
 
-    private final DatagramChannel channel;
-    private final ToIntFunction<ByteBuffer> singleSender;
+    /** Sends through the socket of a batch. Both methods return the length, or 0 if the socket is full. */
+    interface Target {
+        boolean takesBatches();
+
+        int sendBatch(ByteBuffer datagrams) throws IOException;
+
+        int sendOne(ByteBuffer datagram);
+    }
+
+    private record Connected(DatagramChannel channel, ToIntFunction<ByteBuffer> singleSender) implements Target {
+        @Override
+        public boolean takesBatches() {
+            return channel.isConnected();
+        }
+
+        @Override
+        public int sendBatch(final ByteBuffer datagrams) throws IOException {
+            return channel.write(datagrams);
+        }
+
+        @Override
+        public int sendOne(final ByteBuffer datagram) {
+            return singleSender.applyAsInt(datagram);
+        }
+    }
+
+    private final SegmentedSocket socket;
+    private final Target target;
     private final ByteBuffer bytes =
             ByteBuffer.allocateDirect(DatagramLayout.DATAGRAM_LIMIT).order(ByteOrder.LITTLE_ENDIAN);
 
@@ -41,21 +63,23 @@ final class DatagramBatch {
     private int endOffset;
     /** Length of all waiting datagrams except the last. */
     private int segmentLength;
-    /** The socket divides buffers into datagrams of this length; 0 if it does not divide them. */
-    private int socketSegmentLength;
 
     private int refusalCount;
-    private boolean canDivide = System.getProperty("os.name").equals("Linux");
+    private int skippedCount;
 
     /**
-     * Creates an empty batch.
+     * Creates an empty batch for a socket that nothing else sends through.
      *
      * @param channel      connected, does not block.
      * @param singleSender sends one datagram through the channel, and reports errors. Returns the length, or 0 if it has sent nothing.
      */
-    DatagramBatch(final DatagramChannel channel, final ToIntFunction<ByteBuffer> singleSender) {
-        this.channel = channel;
-        this.singleSender = singleSender;
+    public DatagramBatch(final DatagramChannel channel, final ToIntFunction<ByteBuffer> singleSender) {
+        this(new SegmentedSocket(channel), new Connected(channel, singleSender));
+    }
+
+    DatagramBatch(final SegmentedSocket socket, final Target target) {
+        this.socket = socket;
+        this.target = target;
     }
 
     /**
@@ -95,16 +119,25 @@ final class DatagramBatch {
     }
 
     /** Sends the waiting datagrams, and then this one. Returns its length, or 0 if the socket is full. */
-    int send(final ByteBuffer datagram) {
+    public int send(final ByteBuffer datagram) {
         return flush() ? sendOne(datagram) : 0;
     }
 
     /** Sends the waiting datagrams. Returns false if some still wait, because the socket is full. */
-    boolean flush() {
+    public boolean flush() {
+        if (endOffset == 0) {
+            return true;
+        }
+        synchronized (socket) {
+            return sendWaiting();
+        }
+    }
+
+    private boolean sendWaiting() {
         boolean isRefused = false;
-        if (endOffset - beginOffset > segmentLength && canDivide && channel.isConnected() && divideAt(segmentLength)) {
+        if (endOffset - beginOffset > segmentLength && mayDivide() && socket.divideAt(segmentLength)) {
             try {
-                if (channel.write(bytes.limit(endOffset).position(beginOffset)) == 0) {
+                if (target.sendBatch(bytes.limit(endOffset).position(beginOffset)) == 0) {
                     return false;
                 }
                 beginOffset = endOffset;
@@ -113,7 +146,7 @@ final class DatagramBatch {
                 return false;
             } catch (final IOException e) {
                 isRefused = true;
-                divideAt(0);
+                socket.divideAt(0);
             }
         }
         while (beginOffset < endOffset) {
@@ -123,36 +156,25 @@ final class DatagramBatch {
             }
             beginOffset += length;
         }
-        if (isRefused && ++refusalCount == REFUSAL_LIMIT) { // single datagrams pass, so the batches are the reason
-            canDivide = false;
+        if (isRefused && ++refusalCount >= REFUSAL_LIMIT) { // single datagrams pass, so the batches are the reason
+            skippedCount = REFUSED_BATCHES;
         }
         beginOffset = 0;
         endOffset = 0;
         return true;
     }
 
-    private int sendOne(final ByteBuffer datagram) {
-        if (datagram.remaining() > socketSegmentLength) {
-            divideAt(0);
-        }
-        final int length = singleSender.applyAsInt(datagram);
-        // A socket that divides does not fragment. If the MTU of the path has shrunk, it refuses single datagrams too.
-        return length == 0 && socketSegmentLength > 0 && divideAt(0) ? singleSender.applyAsInt(datagram) : length;
+    private boolean mayDivide() {
+        skippedCount = Math.max(0, skippedCount - 1);
+        return skippedCount == 0 && target.takesBatches();
     }
 
-    /** Sets the length of the socket's datagrams. Returns false if the system cannot do that. */
-    private boolean divideAt(final int length) {
-        if (length == socketSegmentLength) {
-            return true;
+    private int sendOne(final ByteBuffer datagram) {
+        if (datagram.remaining() > socket.segmentLength()) {
+            socket.divideAt(0);
         }
-        try {
-            RawSocketOption.set(channel, SOL_UDP, UDP_SEGMENT, length);
-            socketSegmentLength = length;
-            return true;
-        } catch (final ReflectiveOperationException | RuntimeException e) {
-            LOGGER.debug("each datagram needs a system call of its own", e);
-            canDivide = false;
-            return false;
-        }
+        final int length = target.sendOne(datagram);
+        // A socket that divides does not fragment. If the MTU of the path has shrunk, it refuses single datagrams too.
+        return length == 0 && socket.segmentLength() > 0 && socket.divideAt(0) ? target.sendOne(datagram) : length;
     }
 }

@@ -1,11 +1,11 @@
-package io.venation.aeron;
+package io.venation.aeron.internal;
 
 import java.io.FileDescriptor;
 import java.lang.reflect.Method;
 import java.nio.channels.DatagramChannel;
 
 /** Sets a socket option for which the JDK has no public method. Needs the package {@code sun.nio.ch} opened. Any thread. */
-final class RawSocketOption {
+public final class RawSocketOption {
     private static volatile Methods methods;
 
     private record Methods(Method descriptor, Method setOption) {}
@@ -13,7 +13,7 @@ final class RawSocketOption {
     private RawSocketOption() {}
 
     /** Returns the number of a socket for system calls. Throws as {@link #set} does. */
-    static int descriptor(final DatagramChannel channel) throws ReflectiveOperationException {
+    public static int descriptor(final DatagramChannel channel) throws ReflectiveOperationException {
         return (int) Class.forName("sun.nio.ch.SelChImpl").getMethod("getFDVal").invoke(channel);
     }
 
@@ -23,7 +23,7 @@ final class RawSocketOption {
      * @throws ReflectiveOperationException if this JDK lacks the methods, or the system refuses the option.
      * @throws RuntimeException             if the package is not opened.
      */
-    static void set(final DatagramChannel channel, final int level, final int option, final int value)
+    public static void set(final DatagramChannel channel, final int level, final int option, final int value)
             throws ReflectiveOperationException {
         if (methods == null) {
             final Method setOption = Class.forName("sun.nio.ch.Net")

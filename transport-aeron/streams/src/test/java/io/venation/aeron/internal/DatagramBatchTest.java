@@ -1,4 +1,4 @@
-package io.venation.aeron;
+package io.venation.aeron.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

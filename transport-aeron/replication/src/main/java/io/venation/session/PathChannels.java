@@ -1,0 +1,90 @@
+package io.venation.session;
+
+import io.aeron.ChannelUri;
+import io.aeron.CommonContext;
+import io.venation.aeron.ChannelProfile;
+import io.venation.aeron.LineOptions;
+import io.venation.aeron.internal.NetworkPath;
+import io.venation.aeron.internal.NetworkPaths;
+import io.venation.security.DatagramLayout;
+import io.venation.tuning.ChannelLimits;
+import io.venation.tuning.Profile;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+
+/** Adapts the channels of a session to its network path. */
+final class PathChannels {
+    private static final int MTU_UNIT = 32;
+    /** Any port finds the route to a host. */
+    private static final int DISCARD_PORT = 9;
+
+    private PathChannels() {}
+
+    /** Returns the one UDP address to which a client sends, or null if its channels have none, or two. */
+    static InetSocketAddress server(final SessionEndpoint endpoint) {
+        final String address = address(endpoint.controlChannel());
+        final int colon = address.lastIndexOf(':');
+        if (colon < 0 || !address.equals(address(endpoint.frameChannel()))) {
+            return null;
+        }
+        final InetSocketAddress server =
+                new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+        return server.isUnresolved() || server.getAddress().isMulticastAddress() ? null : server;
+    }
+
+    private static String address(final String channel) {
+        return ChannelUri.parse(channel).get(CommonContext.ENDPOINT_PARAM_NAME, "");
+    }
+
+    /** Returns whether sessions without keys use a path at an address. On loopback, it would only cost a copy. */
+    static boolean needsOpenPath(final InetSocketAddress address) {
+        return address != null
+                && !address.isUnresolved()
+                && (!address.getAddress().isLoopbackAddress() || Boolean.getBoolean(LineOptions.LOOPBACK_PROPERTY));
+    }
+
+    /** Returns a channel whose subscriptions share one socket. Without a tag, each would get a port of its own from the system. */
+    static String shared(final String channel, final long tag) {
+        final ChannelUri uri = ChannelUri.parse(channel);
+        if (address(channel).endsWith(":0") && !uri.containsKey(CommonContext.TAGS_PARAM_NAME)) {
+            uri.put(CommonContext.TAGS_PARAM_NAME, Long.toString(tag));
+            uri.put(NetworkPaths.SHARED_PARAMETER, "true");
+        }
+        return uri.toString();
+    }
+
+    /** Returns a channel whose publication sends along a path. */
+    static String along(final String channel, final NetworkPath path) {
+        final ChannelUri uri = ChannelUri.parse(channel);
+        uri.put(NetworkPaths.PATH_PARAMETER, Integer.toString(path.id()));
+        return uri.toString();
+    }
+
+    /** Returns a channel of frames. If the user has chosen no MTU, its datagrams may grow on a path with jumbo frames. */
+    static String frames(final String channel, final int chosenMtu, final InetAddress remote) {
+        return chosenMtu != 0 || remote.isLoopbackAddress()
+                ? channel
+                : channel + "|" + NetworkPaths.GROWTH_PARAMETER + "=true";
+    }
+
+    /** Returns the address from which this machine reaches a host. Sends nothing. */
+    static InetAddress local(final InetAddress remote) throws IOException {
+        try (DatagramSocket probe = new DatagramSocket()) {
+            probe.connect(new InetSocketAddress(remote, DISCARD_PORT));
+            return probe.getLocalAddress();
+        }
+    }
+
+    /** Returns the MTU for a host. It is lower than usual if the own interface is a tunnel, so that datagrams need no pieces. */
+    static int defaultMtu(final InetAddress remote, final InetAddress local) throws IOException {
+        final int usual = ChannelProfile.mtu(remote, Profile.current());
+        final NetworkInterface device = remote.isLoopbackAddress() ? null : NetworkInterface.getByInetAddress(local);
+        final int headers = (remote instanceof Inet4Address ? 28 : 48) + DatagramLayout.OVERHEAD;
+        final int fitting = device == null ? usual : (device.getMTU() - headers) / MTU_UNIT * MTU_UNIT;
+        return fitting < usual && ChannelLimits.isMtu(fitting) ? fitting : usual;
+    }
+}

@@ -1,0 +1,43 @@
+package io.venation.session;
+
+import io.venation.security.internal.TunnelEnd;
+import java.util.Locale;
+
+/** Determines when the datagrams of sessions with keys travel over their TLS connection instead of UDP. */
+public enum TcpFallback {
+    /** While UDP is blocked. */
+    AUTO(TunnelEnd.PATH | TunnelEnd.TCP_ALLOWED),
+    /** Never. If UDP is blocked, sessions fail. */
+    NEVER(TunnelEnd.PATH),
+    /** Always. Only a client of release 0.1.0 still uses UDP. */
+    ALWAYS(TunnelEnd.PATH | TunnelEnd.TCP_ALLOWED | TunnelEnd.TCP_FORCED);
+
+    /** System property of the default: {@code auto}, {@code never} or {@code always}. */
+    public static final String PROPERTY = "venation.line.tcp";
+
+    private final int features;
+
+    TcpFallback(final int features) {
+        this.features = features;
+    }
+
+    /**
+     * Returns the value of {@link #PROPERTY}.
+     *
+     * @return {@link #AUTO} if it is not set.
+     * @throws IllegalArgumentException if it has another value.
+     */
+    public static TcpFallback ofProperties() {
+        final String value = System.getProperty(PROPERTY, "auto");
+        try {
+            return valueOf(value.toUpperCase(Locale.ROOT));
+        } catch (final IllegalArgumentException e) {
+            throw new IllegalArgumentException(PROPERTY + "=" + value + ": must be auto, never or always", e);
+        }
+    }
+
+    /** Returns the features for the greeting of a connection. */
+    int features() {
+        return features;
+    }
+}
