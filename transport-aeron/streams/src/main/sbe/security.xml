@@ -24,4 +24,9 @@
     <data name="reason" id="1" type="varBytes" description="one line for the user, up to 1,024 bytes of UTF-8; empty if nothing failed"/>
   </sbe:message>
   <sbe:message name="Datagrams" id="4" sinceVersion="2" description="either end, if both have network paths: datagrams follow up to the end of the message, each after its length as a uint16"/>
+  <sbe:message name="AccessRequest" id="5" sinceVersion="2" description="client, if both have network paths: asks whether this node may use the server"/>
+  <sbe:message name="AccessReply" id="6" sinceVersion="2" description="listener: answers AccessRequest">
+    <data name="command" id="1" type="varBytes" description="that runs the server, up to 256 bytes of UTF-8"/>
+    <data name="missingPermission" id="2" type="varBytes" description="with a placeholder for its object, up to 256 bytes of UTF-8; empty if none is missing"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -1,5 +1,8 @@
 package io.venation.cli;
 
+import picocli.CommandLine.Mixin;
+import io.venation.cli.internal.command.machine.PathDoctor;
+import io.venation.cli.internal.option.NetworkOption;
 import io.venation.cli.internal.command.machine.PrivacyCheck;
 import io.venation.cli.internal.option.DefaultStore;
 import io.venation.cli.internal.process.Signals;
@@ -33,7 +36,8 @@ import picocli.CommandLine.Spec;
 /** Implements {@code venation doctor}, which lists the settings of this host that cost speed or safety. */
 @Command(
         name = "doctor",
-        description = "List the settings of this machine that cost speed or safety, and the commands that change them.",
+        description = "List the settings of this machine that cost speed or safety, and the commands that change them."
+ + " With --to, test the network path to a running server instead.",
         exitCodeList = {
             " 0:no problem",
             " 1:a check could not run",
@@ -41,7 +45,7 @@ import picocli.CommandLine.Spec;
             " 3:warnings: Venation works, but more slowly, or other users can read its data",
             " 4:errors: commands can fail, or data is not durable"
         },
-        footer = {"", "Examples:", "  venation doctor --dir /srv/orders", "  venation doctor --script >fix.sh"})
+        footer = {"", "Examples:", "  venation doctor --dir /srv/orders", "  venation doctor --script >fix.sh", "  venation doctor --to paris"})
 public final class DoctorCommand implements VenationCommand {
     private static final int EXIT_WARNING = 3;
     private static final int EXIT_ERROR = 4;
@@ -62,6 +66,16 @@ public final class DoctorCommand implements VenationCommand {
     @Option(names = "--script", description = "Print the remedies as a shell script. This command does not run them.")
     private boolean script;
 
+    @Option(
+            names = "--to",
+            paramLabel = "NAME",
+            description = "Test the path to `link source`, `receive` or `store serve` at a trusted node or at HOST:PORT: TCP, keys,"
+                    + " permission, UDP in each direction, NAT, MTU, round trip and loss.")
+    private String server;
+
+    @Mixin
+    private NetworkOption network;
+
     /** Creates the command for {@code ServiceLoader}. */
     public DoctorCommand() {}
 
@@ -70,12 +84,11 @@ public final class DoctorCommand implements VenationCommand {
         if (json && script) {
             throw new ParameterException(spec.commandLine(), "Use either --json or --script, not both");
         }
-        final List<Finding> findings = new ArrayList<>(HostChecks.run());
-        Kernels.report().forEach(line -> findings.add(kernel(line)));
-        findings.add(leftovers(List.of(Path.of("/dev/shm"), Path.of(System.getProperty("java.io.tmpdir")))));
-        findings.addAll(PrivacyCheck.run(dataDirectories()));
-        Signals.defer(); // until the check has deleted its file
-        findings.add(disk());
+        if (server != null && (script || directory != null)) {
+            throw new ParameterException(
+                    spec.commandLine(), "--to checks another machine, so it takes neither --dir nor --script");
+        }
+        final List<Finding> findings = server == null ? checkHost() : checkPath();
         final Console console = Console.of(spec);
         if (json) {
             console.line(Json.of(findings.stream().map(DoctorCommand::fields).toList()));
@@ -83,6 +96,24 @@ public final class DoctorCommand implements VenationCommand {
             (script ? script(findings) : text(findings)).forEach(console::line);
         }
         return exitCode(findings);
+    }
+
+    private List<Finding> checkHost() {
+        final List<Finding> findings = new ArrayList<>(HostChecks.run());
+        Kernels.report().forEach(line -> findings.add(kernel(line)));
+        findings.add(leftovers(List.of(Path.of("/dev/shm"), Path.of(System.getProperty("java.io.tmpdir")))));
+        findings.addAll(PrivacyCheck.run(dataDirectories()));
+        Signals.defer(); // until the check has deleted its file
+        findings.add(disk());
+        return findings;
+    }
+
+    private List<Finding> checkPath() {
+        try {
+            return PathDoctor.run(server, network);
+        } catch (final IOException e) {
+            throw new CommandFailure(OsError.of("--to=" + server, e), e);
+        }
     }
 
     static int exitCode(final List<Finding> findings) {

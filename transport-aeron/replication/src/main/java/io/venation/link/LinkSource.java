@@ -1,5 +1,6 @@
 package io.venation.link;
 
+import io.venation.security.Permission;
 import io.aeron.Publication;
 import io.venation.aeron.LineStatus;
 import io.venation.journal.JournalControl;
@@ -121,6 +122,8 @@ public final class LinkSource implements Agent, AutoCloseable {
                     new SessionServer.Options(
                             JournalControl.PEER_LIMIT, control().header().suite(), first.mtu()),
                     session -> new SourceSession(session, context, streams, first));
+            final List<String> names = streams.stream().map(stream -> stream.name).toList();
+            server.requires("read:STREAM", node -> names.stream().anyMatch(name -> node.allows(Permission.Kind.READ, name)));
         } catch (final IOException | RuntimeException e) {
             close();
             throw e;

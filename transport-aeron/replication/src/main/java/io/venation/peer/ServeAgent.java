@@ -1,5 +1,6 @@
 package io.venation.peer;
 
+import io.venation.security.Permission;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.session.SessionServer;
@@ -30,6 +31,7 @@ public final class ServeAgent implements Agent, AutoCloseable {
                 endpoint,
                 new SessionServer.Options(options.peerLimit(), options.suite(), options.mtu()),
                 session -> new StoreServerSession(session, context, options, queries));
+        server.requires("store-read", node -> node.allows(Permission.Kind.STORE_READ, ""));
     }
 
     @Override

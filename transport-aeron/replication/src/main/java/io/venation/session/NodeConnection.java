@@ -13,7 +13,6 @@ import io.venation.security.internal.TunnelEnd;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
 /**
@@ -21,16 +20,25 @@ import org.agrona.DirectBuffer;
  * and end when the other node may no longer connect. Thread-safe.
  */
 final class NodeConnection implements ConnectionHandler, TunnelEnd {
+    /** The server at this end of a connection. Threads of the connection call it. */
+    interface Server {
+        /** Lets a path use the socket of the server. */
+        void attach(NetworkPath path);
+
+        Access access(String node);
+    }
+
     private final DatagramKeys keys;
     private final DatagramPeer peer;
     private final int features;
     /** Null if this end has no paths. */
     private final NetworkPath path;
-    /** Receives the path if the peer has paths too; null at a client, whose sessions attach it. */
-    private final Consumer<NetworkPath> onPath;
+    /** Null at a client, whose sessions attach the path. */
+    private final Server own;
 
     private final AtomicLong socketTag = new AtomicLong();
     private volatile int peerFeatures;
+    private volatile Access access;
     private final EarlyRequests earlyRequests = new EarlyRequests();
 
     /** Null before the first connection. */
@@ -44,11 +52,11 @@ final class NodeConnection implements ConnectionHandler, TunnelEnd {
             final DatagramKeys keys,
             final int features,
             final InetSocketAddress server,
-            final Consumer<NetworkPath> onPath) {
+            final Server own) {
         this.keys = keys;
         this.features = features;
-        this.onPath = onPath;
-        peer = keys.add(onPath == null);
+        this.own = own;
+        peer = keys.add(own == null);
         path = features == 0 ? null : NetworkPath.withKeys(peer, server);
     }
 
@@ -63,9 +71,9 @@ final class NodeConnection implements ConnectionHandler, TunnelEnd {
         return new NodeConnection(keys, server == null ? 0 : features, server, null);
     }
 
-    /** Creates the connection of a server, which attaches the path to its socket. */
-    static NodeConnection toClient(final DatagramKeys keys, final int features, final Consumer<NetworkPath> onPath) {
-        return new NodeConnection(keys, features, null, onPath);
+    /** Creates the connection of a server, without keys. */
+    static NodeConnection toClient(final DatagramKeys keys, final int features, final Server own) {
+        return new NodeConnection(keys, features, null, own);
     }
 
     @Override
@@ -78,8 +86,8 @@ final class NodeConnection implements ConnectionHandler, TunnelEnd {
         peerFeatures = other;
         if (path != null) {
             path.onGreeting(features, other, address);
-            if (onPath != null && path.isSupported()) {
-                onPath.accept(path);
+            if (own != null && path.isSupported()) {
+                own.attach(path);
             }
         }
     }
@@ -97,6 +105,18 @@ final class NodeConnection implements ConnectionHandler, TunnelEnd {
             throw new IOException("the other end sent an unexpected message");
         }
         path.onDatagrams(message, offset, length);
+    }
+
+    @Override
+    public void onAccessRequest() throws IOException {
+        if (own != null) {
+            output.send(own.access(peer.node()).encode());
+        }
+    }
+
+    @Override
+    public void onAccessReply(final DirectBuffer message, final int length) throws IOException {
+        access = Access.decode(message, length);
     }
 
     @Override
@@ -141,6 +161,16 @@ final class NodeConnection implements ConnectionHandler, TunnelEnd {
         return path;
     }
 
+    /** Returns the answer to {@link Access#request}, or null. */
+    Access access() {
+        return access;
+    }
+
+    /** Returns the setting of the other process, or null if it has no paths. */
+    TcpFallback peerFallback() {
+        return TcpFallback.of(peerFeatures);
+    }
+
     /** Returns the tag with which all sessions of a client share one socket. */
     long socketTag(final Aeron aeron) {
         return socketTag.updateAndGet(tag -> tag == 0 ? aeron.nextCorrelationId() : tag);
@@ -152,12 +182,13 @@ final class NodeConnection implements ConnectionHandler, TunnelEnd {
      * @param server for the message.
      */
     void requireCommonTransport(final String server) {
-        if ((features & TCP_FORCED) != 0 && (peerFeatures & TCP_ALLOWED) == 0) {
-            throw new SessionException(server
-                    + ((peerFeatures & PATH) == 0 ? " is an older release" : " has --tcp never")
+        final TcpFallback here = TcpFallback.of(features);
+        final TcpFallback there = peerFallback();
+        if (here == TcpFallback.ALWAYS && (there == null || there == TcpFallback.NEVER)) {
+            throw new SessionException(server + (there == null ? " is an older release" : " has --tcp never")
                     + ", so it takes no data over TCP. Remove --tcp always here");
         }
-        if ((peerFeatures & TCP_FORCED) != 0 && features == PATH) {
+        if (here == TcpFallback.NEVER && there == TcpFallback.ALWAYS) {
             throw new SessionException(server + " has --tcp always. Remove --tcp never here");
         }
     }

@@ -1,7 +1,6 @@
 package io.venation.session;
 
 import io.aeron.Image;
-import io.aeron.Subscription;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
 import io.venation.aeron.internal.NetworkPaths;
@@ -16,7 +15,6 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
@@ -201,21 +199,18 @@ public final class NodeConnections implements AutoCloseable {
         return null; // it has ended, and another one has replaced it
     }
 
-    /** Accepts connections at the address of an endpoint until the result is closed. Their paths use the socket of a subscription, which can open later. */
-    SecureListener listen(final SessionEndpoint endpoint, final CompletableFuture<Subscription> socket) {
+    /** Accepts connections at the address of an endpoint until the result is closed. */
+    SecureListener listen(final SessionEndpoint endpoint, final NodeConnection.Server own) {
         try {
-            return SecureListener.open(endpoint.address(), keys, ignored -> addClient(socket), clock);
+            return SecureListener.open(endpoint.address(), keys, ignored -> addClient(own), clock);
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private NodeConnection addClient(final CompletableFuture<Subscription> socket) {
+    private NodeConnection addClient(final NodeConnection.Server own) {
         clients.values().removeIf(NodeConnection::hasEnded);
-        final NodeConnection connection = NodeConnection.toClient(datagramKeys, features(), path -> {
-            final var _ =
-                    socket.thenAccept(open -> NetworkPaths.of(driver.aeron()).attach(path, open));
-        });
+        final NodeConnection connection = NodeConnection.toClient(datagramKeys, features(), own);
         clients.put(connection.peer(), connection);
         return connection;
     }

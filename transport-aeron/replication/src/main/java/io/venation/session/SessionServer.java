@@ -1,15 +1,15 @@
 package io.venation.session;
 
+import io.venation.security.TrustedNode;
+import java.util.function.Predicate;
 import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.BlockHandler;
 import io.venation.aeron.ChannelKeys;
-import io.venation.aeron.internal.NetworkPaths;
 import io.venation.codec.session.FailureCode;
 import io.venation.receipt.Suite;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,6 +34,7 @@ public final class SessionServer implements AutoCloseable {
     private final Protocol protocol;
     private final Options options;
     private final Function<Session, SessionHandler> handlers;
+    private final ServerGreeter greeter;
     private final Subscription control;
     /** Null if this end sends the frames. */
     private final Subscription frames;
@@ -78,8 +79,8 @@ public final class SessionServer implements AutoCloseable {
         this.options = options;
         this.handlers = handlers;
         discardedNs = context.clock().nanoTime();
-        final CompletableFuture<Subscription> socket = new CompletableFuture<>();
-        listener = context.hasNoKeys(endpoint) ? null : context.nodes().listen(endpoint, socket);
+        greeter = new ServerGreeter(context, protocol.command());
+        listener = context.hasNoKeys(endpoint) ? null : context.nodes().listen(endpoint, greeter);
         Subscription first = null;
         try {
             first = subscribe(endpoint.controlChannel(), protocol.controlStreamId());
@@ -91,11 +92,17 @@ public final class SessionServer implements AutoCloseable {
             throw e;
         }
         control = first;
-        socket.complete(control);
-        final NetworkPaths paths = NetworkPaths.of(context.aeron());
-        if (listener == null && paths != null && PathChannels.needsOpenPath(endpoint.address())) {
-            paths.listen(control);
-        }
+        greeter.open(control, listener == null && PathChannels.needsOpenPath(endpoint.address()));
+    }
+
+    /**
+     * States which nodes may use this server, for a {@link PathCheck}. Each session still checks its own request.
+     *
+     * @param permission its printed form, with a placeholder for the object, for example {@code read:STREAM}.
+     * @param isAllowed  returns whether a node may make at least one request. Any thread calls it.
+     */
+    public void requires(final String permission, final Predicate<TrustedNode> isAllowed) {
+        greeter.requires(permission, isAllowed);
     }
 
     private Subscription subscribe(final String channel, final int streamId) {

@@ -36,6 +36,14 @@ public enum TcpFallback {
         }
     }
 
+    /** Returns the setting in a greeting, or null if its sender has no paths. */
+    static TcpFallback of(final int features) {
+        if ((features & TunnelEnd.PATH) == 0) {
+            return null;
+        }
+        return (features & TunnelEnd.TCP_ALLOWED) == 0 ? NEVER : (features & TunnelEnd.TCP_FORCED) == 0 ? AUTO : ALWAYS;
+    }
+
     /** Returns the features for the greeting of a connection. */
     int features() {
         return features;

@@ -1,5 +1,8 @@
 package io.venation.transfer;
 
+import java.nio.file.Path;
+import io.venation.security.TrustedNode;
+import io.venation.security.Permission;
 import io.venation.aeron.VerifyPool;
 import io.venation.file.TemporaryFiles;
 import io.venation.receipt.Suite;
@@ -64,6 +67,20 @@ public final class ReceiveAgent implements Agent, AutoCloseable {
             CloseHelper.quietClose(pool);
             throw e;
         }
+        server.requires(
+                options.target() instanceof ReceiveOptions.Store ? "store-write" : "send:DIR",
+                node -> maySend(node, options.target()));
+    }
+
+    private static boolean maySend(final TrustedNode node, final ReceiveOptions.Target target) {
+        return switch (target) {
+            case final ReceiveOptions.Folder folder -> node.allows(Permission.Kind.SEND, folder.root().toString());
+            case final ReceiveOptions.Inbox inbox -> node.allows(Permission.Kind.SEND, inbox.root().toString())
+                    || node.permissions().stream()
+                            .anyMatch(permission -> permission.kind() == Permission.Kind.SEND
+                                    && Path.of(permission.object()).normalize().startsWith(inbox.root().normalize()));
+            case ReceiveOptions.Store _ -> node.allows(Permission.Kind.STORE_WRITE, "");
+        };
     }
 
     @Override

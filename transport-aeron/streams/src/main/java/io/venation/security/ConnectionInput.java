@@ -1,5 +1,7 @@
 package io.venation.security;
 
+import io.venation.codec.security.AccessReplyDecoder;
+import io.venation.codec.security.AccessRequestDecoder;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.codec.security.DatagramsDecoder;
@@ -111,11 +113,19 @@ final class ConnectionInput {
                 handler.onMessage(buffer, end);
             } else if (header.templateId() == EndDecoder.TEMPLATE_ID) {
                 return reason(end);
-            } else if (header.templateId() == DatagramsDecoder.TEMPLATE_ID
-                    && handler instanceof final TunnelEnd tunnel) {
-                final int start = MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength();
-                tunnel.onDatagrams(buffer, start, end - start);
+            } else if (handler instanceof final TunnelEnd tunnel) {
+                pass(tunnel, end);
             }
+        }
+    }
+
+    private void pass(final TunnelEnd tunnel, final int end) throws IOException {
+        final int start = MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength();
+        switch (header.templateId()) {
+            case DatagramsDecoder.TEMPLATE_ID -> tunnel.onDatagrams(buffer, start, end - start);
+            case AccessRequestDecoder.TEMPLATE_ID -> tunnel.onAccessRequest();
+            case AccessReplyDecoder.TEMPLATE_ID -> tunnel.onAccessReply(buffer, end);
+            default -> {} // a heartbeat, or a message of a later version
         }
     }
 

@@ -1,5 +1,6 @@
 package io.venation.aeron;
 
+import io.venation.aeron.internal.NetworkPaths;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -37,7 +38,7 @@ final class SocketPollTest {
     private final Queue<InetSocketAddress> waiting = new ArrayDeque<>();
 
     private final ReceiveGuard guard = new ReceiveGuard(
-            new ReceiveMemory(ReceiveLimits.ofProperties(), 0, clock), new DatagramKeys(), null, null, clock);
+            new ReceiveMemory(ReceiveLimits.ofProperties(), 0, clock), new DatagramKeys(), null, new NetworkPaths("", clock, () -> {}), clock);
     private final MediaDriver.Context context = new MediaDriver.Context();
     private final SocketWait wait = new SocketWait();
     private final IdleStrategy idle =

@@ -58,7 +58,7 @@ class ConnectionInputTest {
     @Test
     void shouldReadMessages() throws IOException {
         assertEquals(
-                new ConnectionInput.Greeting(-5, new KeyNumbers(7, -2)),
+                new ConnectionInput.Greeting(-5, new KeyNumbers(7, -2), 0),
                 input(keyNumbers(7, 0xFFFF_FFFEL)).readGreeting());
         assertEquals("closed", input(end("closed")).readEnd(new RecordedConnection()));
         assertEquals("", input(end("")).readEnd(new RecordedConnection()));

@@ -39,6 +39,8 @@ public final class PathLayout {
     static final int USES_TCP = 1;
     /** Flag: the probe measures loss. It gets a reply over UDP and one over TCP. */
     static final int SAMPLE = 2;
+    /** Flag: the MTU of the sender can still grow. */
+    static final int IS_SEARCHING = 4;
 
     static final int NUMBER_OFFSET = 0;
     static final int INDEX_OFFSET = 5;

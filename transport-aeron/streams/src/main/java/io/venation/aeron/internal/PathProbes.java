@@ -27,7 +27,7 @@ final class PathProbes implements PathMonitor.Probes {
     private Route monitored;
 
     private long heardNs;
-    private boolean peerUsesTcp;
+    private int peerFlags;
     private int peerMtu;
     private InetSocketAddress clientAddress;
     private InetSocketAddress observedAddress;
@@ -65,6 +65,7 @@ final class PathProbes implements PathMonitor.Probes {
             sampledNs = nowNs;
             sentSampleCount++;
             probe(monitored, PathLayout.SAMPLE, monitor.round(), PathMonitor.SHORTEST_MTU, 0);
+            report(nowNs);
         }
     }
 
@@ -128,9 +129,13 @@ final class PathProbes implements PathMonitor.Probes {
         final ByteBuffer buffer = path.socket().driver().probeBuffer();
         fields.wrap(buffer);
         PathLayout.putProbe(
-                fields, type, flags | (path.usesTcp() ? PathLayout.USES_TCP : 0), round, token, probeMtu, sendMtu());
+                fields, type, flags | ownFlags(), round, token, probeMtu, sendMtu());
         PathLayout.putAddress(fields, address);
         return buffer.limit(PathLayout.PROBE_LENGTH);
+    }
+
+    private int ownFlags() {
+        return (path.usesTcp() ? PathLayout.USES_TCP : 0) | (monitor.isSearching() ? PathLayout.IS_SEARCHING : 0);
     }
 
     private int sendMtu() {
@@ -198,17 +203,17 @@ final class PathProbes implements PathMonitor.Probes {
 
     private void onPeerFields(final UnsafeBuffer message) {
         path.onPeerProbes();
-        peerUsesTcp = (message.getByte(PathLayout.FLAGS_OFFSET) & PathLayout.USES_TCP) != 0;
+        peerFlags = message.getByte(PathLayout.FLAGS_OFFSET);
         peerMtu = PathLayout.unsigned(message, PathLayout.USED_MTU_OFFSET);
     }
 
     private void report(final long nowNs) {
         path.decide(monitor.state(), monitor.mtu());
         path.state(new PathState(
-                path.usesTcp() || peerUsesTcp,
+                path.usesTcp() || (peerFlags & PathLayout.USES_TCP) != 0,
                 monitor.state(),
                 monitor.isAnswering(path.usesTcp(), nowNs),
-                monitor.isSearching(),
+                monitor.isSearching() || (peerFlags & PathLayout.IS_SEARCHING) != 0,
                 sendMtu(),
                 peerMtu,
                 clientAddress,

@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
  * @param usesTcp     whether the streams of at least one end use TCP.
  * @param udp         for the datagrams of this end.
  * @param isAnswering over the transport of this end.
- * @param isSearching whether the MTU can still grow.
+ * @param isSearching whether the MTU of a direction can still grow.
  * @param sendMtu     0 if unknown.
  * @param receiveMtu  0 if unknown.
  * @param local       address of the client's socket; null if unknown.

@@ -40,4 +40,10 @@ public interface TunnelEnd {
      * @throws IOException if they are malformed.
      */
     void onDatagrams(DirectBuffer message, int offset, int length) throws IOException;
+
+    /** Answers a client that asks whether it may use this server. */
+    void onAccessRequest() throws IOException;
+
+    /** Receives that answer, from its header at offset 0. */
+    void onAccessReply(DirectBuffer message, int length) throws IOException;
 }
