@@ -1,5 +1,8 @@
 package io.venation.aeron;
 
+import java.net.InetSocketAddress;
+import java.net.InetAddress;
+import io.venation.aeron.internal.PathLayout;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.aeron.protocol.DataHeaderFlyweight;
@@ -35,6 +38,21 @@ public final class LineExamples {
                 TERM_ID,
                 2 * DATAGRAM_LENGTH,
                 LineReport.SHORT_PARITY | LineReport.FILLER);
+        return bytes.byteArray();
+    }
+
+    /** Returns the fields of a probe. */
+    public static byte[] probe() {
+        final UnsafeBuffer bytes = new UnsafeBuffer(new byte[40]);
+        PathLayout.putProbe(bytes, PathLayout.PROBE_TYPE, 4, 5, 0x1122_3344_5566_7788L, 128, 1_400);
+        PathLayout.putAddress(bytes, new InetSocketAddress(InetAddress.ofLiteral("192.0.2.1"), 40_000));
+        return bytes.byteArray();
+    }
+
+    /** Returns the second half of a datagram that ends with zeros. */
+    public static byte[] piece() {
+        final UnsafeBuffer bytes = new UnsafeBuffer(new byte[10 + DATAGRAM_LENGTH / 2]);
+        PathLayout.putPiece(bytes, 0, 7, 1, DATAGRAM_LENGTH);
         return bytes.byteArray();
     }
 

@@ -1,5 +1,6 @@
 package io.venation.cli;
 
+import io.venation.security.internal.TunnelEnd;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.aeron.LineExamples;
@@ -338,8 +339,11 @@ final class FormatExamples {
                 .wrapAndApplyHeader(buffer, 0, new io.venation.codec.security.MessageHeaderEncoder())
                 .clientId(7)
                 .sender(1)
-                .receiver(2);
+                .receiver(2)
+                .features(TunnelEnd.PATH | TunnelEnd.TCP_ALLOWED);
         add("key-numbers", Arrays.copyOf(buffer.byteArray(), greeting.limit()));
+        add("probe", LineExamples.probe());
+        add("piece", LineExamples.piece());
         add("report", LineExamples.report());
         add("omitted-zeros", LineExamples.trimmed());
         add("parity", LineExamples.parity(false));
