@@ -326,14 +326,7 @@ public final class EmbeddedDriver implements AutoCloseable {
     }
 
     private static ProcessDirectory directory() throws IOException {
-        if (Files.isWritable(SHARED_MEMORY)) {
-            final ProcessDirectory directory = ProcessDirectory.create(SHARED_MEMORY);
-            if (Files.getFileStore(SHARED_MEMORY).getUsableSpace() >= SharedMemory.WANTED_BYTES) {
-                return directory;
-            }
-            directory.close();
-        }
-        return ProcessDirectory.create(Path.of(System.getProperty("java.io.tmpdir")));
+        return DriverDirectories.OF_PROCESS.create(SHARED_MEMORY);
     }
 
     /**
