@@ -75,6 +75,11 @@
     <field name="lineBytesPerSecond" id="8" type="int64" description="capacity of the line, -1 if unknown"/>
     <field name="failure" id="9" type="FailureText" description="last failure"/>
     <field name="heardNs" id="10" type="int64" description="time of its last message by the monotonic clock of the system"/>
+    <field name="checkedNs" id="11" type="int64" description="when the next fields were set, by the same clock. They are valid for 15 s. Release 0.1.0 does not set them"/>
+    <field name="stallCause" id="12" type="uint64" description="0 if the link is not stalled"/>
+    <field name="waitingSinceMs" id="13" type="int64" description="start of the stall, in ms since 1970"/>
+    <field name="path" id="14" type="uint64" description="network path, 0 if it is unknown"/>
+    <field name="pathRoundTripNs" id="15" type="int64" description="of the last probe of the path, 0 if there is none"/>
   </sbe:message>
   <sbe:message name="FrameEntry" id="4" blockLength="80" description="one frame in the table of a segment of format 2; zeroes until it is written">
     <field name="r96Digest" id="1" type="Digest" description="as in the receipt"/>

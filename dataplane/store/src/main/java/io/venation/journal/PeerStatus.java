@@ -30,6 +30,16 @@ public final class PeerStatus {
 
     private static final VarHandle LONG = ValueLayout.JAVA_LONG.varHandle();
 
+    /**
+     * Contains the result of a check of the connection. The link defines the codes, and its {@code SiteStatus} interprets them.
+     *
+     * @param stallCause      code, 0 if the link is not stalled.
+     * @param waitingSinceMs  start of a stall, in ms since 1970.
+     * @param path            code of the network path, 0 if it is unknown.
+     * @param pathRoundTripNs of the last probe of the path, 0 if there is none.
+     */
+    public record Check(long stallCause, long waitingSinceMs, long path, long pathRoundTripNs) {}
+
     private final MemorySegment memory;
     /** Address of the futex for {@link JournalControl#awaitReplicated}. */
     private final long sitesWord;
@@ -71,8 +81,13 @@ public final class PeerStatus {
 
     /** Returns whether the peer is connected. False if the process that is connected to it was killed. */
     public boolean isStreaming() {
-        final long silenceNs = CLOCK.nanoTime() - get(PeerEntryEncoder.heardNsEncodingOffset());
-        return get(PeerEntryEncoder.stateEncodingOffset()) != 0 && silenceNs >= 0 && silenceNs <= SILENCE_NS;
+        return isRecent(PeerEntryEncoder.heardNsEncodingOffset()) && get(PeerEntryEncoder.stateEncodingOffset()) != 0;
+    }
+
+    private boolean isRecent(final int timeOffset) {
+        final long timeNs = get(timeOffset); // before the clock, because the writer can set a later time
+        final long ageNs = CLOCK.nanoTime() - timeNs;
+        return ageNs >= 0 && ageNs <= SILENCE_NS;
     }
 
     /**
@@ -83,6 +98,29 @@ public final class PeerStatus {
     public void streaming(final boolean isStreaming) {
         set(PeerEntryEncoder.heardNsEncodingOffset(), CLOCK.nanoTime());
         set(PeerEntryEncoder.stateEncodingOffset(), isStreaming ? 1 : 0);
+        if (!isStreaming) { // the next process can be of a release that sets no check
+            checked(0, 0, 0, 0);
+        }
+    }
+
+    /** Returns the last check of the connection. All its values are 0 if no process has checked the connection recently. */
+    public Check lastCheck() {
+        return isRecent(PeerEntryEncoder.checkedNsEncodingOffset())
+                ? new Check(
+                        get(PeerEntryEncoder.stallCauseEncodingOffset()),
+                        get(PeerEntryEncoder.waitingSinceMsEncodingOffset()),
+                        get(PeerEntryEncoder.pathEncodingOffset()),
+                        get(PeerEntryEncoder.pathRoundTripNsEncodingOffset()))
+                : new Check(0, 0, 0, 0);
+    }
+
+    /** Sets the values of {@link #lastCheck()}. Allocates nothing. */
+    public void checked(final long stallCause, final long waitingSinceMs, final long path, final long pathRoundTripNs) {
+        set(PeerEntryEncoder.pathRoundTripNsEncodingOffset(), pathRoundTripNs);
+        set(PeerEntryEncoder.pathEncodingOffset(), path);
+        set(PeerEntryEncoder.waitingSinceMsEncodingOffset(), waitingSinceMs);
+        set(PeerEntryEncoder.stallCauseEncodingOffset(), stallCause);
+        set(PeerEntryEncoder.checkedNsEncodingOffset(), CLOCK.nanoTime());
     }
 
     /** Returns the end of the frames that are durable at the peer. */

@@ -230,6 +230,22 @@ class FrameJournalTest {
         }
     }
 
+    /** After a killed process, one of an older release can connect to the same peer. It sets no check. */
+    @Test
+    void shouldDropAnOldCheckOfAPeer() {
+        try (Arena arena = Arena.ofConfined()) {
+            final MemorySegment entry = arena.allocate(PeerEntryEncoder.BLOCK_LENGTH, 8);
+            final PeerStatus status = new PeerStatus(entry, entry.address());
+            status.checked(1, 2, 3, 4);
+            assertEquals(new PeerStatus.Check(1, 2, 3, 4), status.lastCheck());
+            final int offset = PeerEntryEncoder.checkedNsEncodingOffset();
+            final long checkedNs = entry.get(ValueLayout.JAVA_LONG, offset);
+            entry.set(ValueLayout.JAVA_LONG, offset, checkedNs - TimeUnit.SECONDS.toNanos(16));
+            status.streaming(true);
+            assertEquals(new PeerStatus.Check(0, 0, 0, 0), status.lastCheck());
+        }
+    }
+
     /** Another site can request this. */
     @Test
     void shouldNotContinueInsideALaterSegment() throws Exception {
