@@ -30,6 +30,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.peer }} is not connected to {{ $labels.instance }}. `venation link status` has the last error."
+      - alert: VenationLinkStalled
+        expr: venation_link_stalled == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The link between {{ $labels.instance }} and {{ $labels.peer }} makes no progress. `venation link status` has the likely cause."
       - alert: VenationLinkLags
         expr: venation_link_lag_seconds > 60
         for: 5m

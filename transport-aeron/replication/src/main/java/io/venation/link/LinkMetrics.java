@@ -29,7 +29,8 @@ public record LinkMetrics(Path directory) implements Metrics.Source {
             for (final PeerStatus peer : control.peers()) {
                 final Map<String, String> labels = Map.of(Samples.PEER, peer.name());
                 final long durable = peer.durable();
-                final boolean isConnected = peer.isStreaming();
+                final SiteStatus site = SiteStatus.of(peer);
+                final boolean isConnected = site.state() != SiteStatus.State.UNREACHABLE;
                 samples.add(Metric.LINK_CONNECTED, labels, isConnected ? 1 : 0);
                 samples.add(Metric.LINK_LAG_FRAMES, labels, Math.max(0, control.written() - durable));
                 samples.add(
@@ -37,6 +38,11 @@ public record LinkMetrics(Path directory) implements Metrics.Source {
                         labels,
                         control.ageMs(directory, durable, SystemEpochClock.INSTANCE.time()) / 1e3);
                 if (isConnected) {
+                    samples.add(Metric.LINK_STALLED, labels, site.state() == SiteStatus.State.STALLED ? 1 : 0);
+                    samples.add(
+                            Metric.LINK_OVER_TCP,
+                            labels,
+                            site.path() != null && site.path().usesTcp() ? 1 : 0);
                     addKnown(samples, Metric.ROUND_TRIP_SECONDS, labels, peer.roundTripNs(), 1e9);
                     addKnown(samples, Metric.LINK_LOSS_RATIO, labels, peer.lossPpm(), 1e6);
                     addKnown(samples, Metric.LINK_RATE_BYTES_PER_SECOND, labels, peer.bytesPerSecond(), 1);

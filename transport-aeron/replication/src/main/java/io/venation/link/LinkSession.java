@@ -43,6 +43,8 @@ abstract class LinkSession<L extends Lane> implements SessionHandler {
     /** Contains an ended lane until the peer is told. */
     final List<L> lanes = new ArrayList<>();
 
+    final PathWatch pathWatch = new PathWatch(() -> session().path(), this::onPathChange);
+
     private final Int2ObjectHashMap<L> openLanes = new Int2ObjectHashMap<>();
     private final LaneSwitchEncoder switchEncoder = new LaneSwitchEncoder();
     private final LaneSwitchDecoder switchDecoder = new LaneSwitchDecoder();
@@ -71,6 +73,9 @@ abstract class LinkSession<L extends Lane> implements SessionHandler {
 
     /** Reports that a lane has ended, while the session continues. */
     abstract void onLaneEnd(L lane, SessionException failure);
+
+    /** Logs a change of the network path. */
+    abstract void onPathChange(String event);
 
     final boolean hasOldPeer() {
         return session().version() < LinkProtocol.LANES_VERSION;
@@ -133,6 +138,7 @@ abstract class LinkSession<L extends Lane> implements SessionHandler {
     @Override
     public final void onMessage(final MessageHeaderDecoder header, final DirectBuffer buffer, final int offset) {
         session().progressed();
+        pathWatch.onHeard();
         if (hasOldPeer() && header.templateId() >= ContentDecoder.TEMPLATE_ID) {
             throw LinkProtocol.unknown(header);
         }

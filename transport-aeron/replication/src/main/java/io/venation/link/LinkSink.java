@@ -92,6 +92,7 @@ public final class LinkSink implements Agent, AutoCloseable {
             Stream.generate(ForceThread::new).limit(FORCE_THREAD_COUNT).toList();
     private final Signers signers;
     private final Retry retry;
+    private final Consumer<String> log;
 
     /** Null between two connections. */
     private SinkSession link;
@@ -132,7 +133,8 @@ public final class LinkSink implements Agent, AutoCloseable {
         this.protocol = protocol;
         isSole = copies.size() == 1;
         signers = new Signers(context);
-        retry = new Retry(copies.getFirst().options().log());
+        log = copies.getFirst().options().log();
+        retry = new Retry(log);
         try {
             for (final Copy copy : copies) {
                 streams.add(new SinkStream(
@@ -225,7 +227,7 @@ public final class LinkSink implements Agent, AutoCloseable {
 
     private int connect() {
         try {
-            link = new SinkSession(context, protocol, source.endpoint(), streams, isSole, retry);
+            link = new SinkSession(context, protocol, source.endpoint(), streams, isSole, retry, log);
         } catch (final IOException e) {
             retry.onFailure("the source cannot be reached: " + e.getMessage());
         }

@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -70,6 +71,7 @@ final class SinkLane extends Lane {
     /** Null until the source sends frames. */
     private PeerStatus status;
 
+    private StallWatch watch;
     private boolean knowsContent;
     private long firstSequence;
     private long reportedNext;
@@ -296,14 +298,16 @@ final class SinkLane extends Lane {
                     context.nodes().keys(),
                     firstSequence);
         }
+        final String pathText = sink.pathWatch.describe();
         status = sourceStatus();
+        watch = new StallWatch(status, firstSequence, sink.pathWatch.path(), stream::report);
         heard(firstSequence);
         if (hasOldPeer()) {
             onContent(ContentKind.BYTES);
         }
         sink.retry.onConnected();
         stream.retry.onConnected();
-        stream.options.log().accept("connected to " + origin() + ", continuing at frame " + firstSequence);
+        stream.options.log().accept("connected to " + origin() + ", continuing at frame " + firstSequence + pathText);
     }
 
     private PeerStatus sourceStatus() {
@@ -386,6 +390,24 @@ final class SinkLane extends Lane {
         }
         work += repair.doWork(status.durable());
         return heads == null ? work : work + heads.doWork(status.durable());
+    }
+
+    /** Updates the status, once a second. If the session receives frames, those of this lane can be waiting for their turn. */
+    void onBeat(final boolean isReceiving) {
+        if (status != null && !isEnded) {
+            final long ownDurable = journal().control().durable();
+            watch.onBeat(ownDurable, suspect(ownDurable, isReceiving), sink.pathWatch.path());
+        }
+    }
+
+    private StallCause suspect(final long ownDurable, final boolean isReceiving) {
+        if (ownDurable < journal().next()) {
+            return StallCause.SINK_DISK;
+        }
+        if (ownDurable >= status.durable() || isReceiving) {
+            return null;
+        }
+        return Objects.requireNonNullElse(sink.pathWatch.fault(), StallCause.FRAMES_LOST);
     }
 
     /** Returns whether the source has many more frames. They delay new frames anyway, so the lane can work in larger batches. */

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 
 /** One connection of a sink. It opens a lane for each stream, and passes the frames to the lanes. One thread: that of the sink. */
@@ -25,6 +26,7 @@ final class SinkSession extends LinkSession<SinkLane> {
 
     private final ClientSession session;
     private final boolean isSole;
+    private final Consumer<String> log;
     /** The streams without a lane. */
     private final List<SinkStream> waiting;
 
@@ -35,6 +37,10 @@ final class SinkSession extends LinkSession<SinkLane> {
     /** Time of the last Ping, 0 if it is answered. */
     private long pingNs;
 
+    private long beatNs;
+    /** Position of the frame stream at the last beat. */
+    private long beatPosition;
+
     private String reason;
 
     SinkSession(
@@ -43,8 +49,10 @@ final class SinkSession extends LinkSession<SinkLane> {
             final SessionEndpoint endpoint,
             final List<SinkStream> streams,
             final boolean isSole,
-            final Retry retry) {
+            final Retry retry,
+            final Consumer<String> log) {
         super(context);
+        this.log = log;
         this.isSole = isSole;
         this.retry = retry;
         waiting = new ArrayList<>(streams);
@@ -117,6 +125,7 @@ final class SinkSession extends LinkSession<SinkLane> {
     public int onTurn() {
         if (input == null) {
             input = new FrameInput(session.frameImage(), hasOldPeer());
+            beatNs = context.clock().nanoTime();
         }
         if (pingNs != 0 && tryPing(pingNs)) {
             pingNs = 0;
@@ -128,6 +137,9 @@ final class SinkSession extends LinkSession<SinkLane> {
             work++;
         }
         work += runLanes(nowNs);
+        if (nowNs - beatNs >= LinkProtocol.BEAT_NS) {
+            beat(nowNs);
+        }
         if (!waiting.isEmpty() && !hasEndedLanes()) { // the source must learn of an end before the stream's next lane
             work += openNext(nowNs);
         }
@@ -138,6 +150,21 @@ final class SinkSession extends LinkSession<SinkLane> {
             throw session.gone();
         }
         return session.await(LinkProtocol.SOURCE_SILENCE_NS, "has sent nothing");
+    }
+
+    private void beat(final long nowNs) {
+        final long position = session.frameImage().position();
+        pathWatch.onBeat();
+        for (int i = 0; i < lanes.size(); i++) {
+            lanes.get(i).onBeat(position != beatPosition);
+        }
+        beatPosition = position;
+        beatNs = nowNs;
+    }
+
+    @Override
+    void onPathChange(final String event) {
+        log.accept(session.peer() + ": " + event);
     }
 
     /** Passes a run of frames to its lane. Returns false if there is none, or it must wait for a control message. */

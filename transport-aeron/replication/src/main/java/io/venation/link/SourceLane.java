@@ -70,6 +70,7 @@ final class SourceLane extends Lane {
     /** Null until the sink receives frames. */
     private PeerStatus status;
 
+    private StallWatch watch;
     private JournalSender sender;
     private boolean isBeatDue = true;
     private long beatDurable;
@@ -223,7 +224,9 @@ final class SourceLane extends Lane {
         }
         reply(result, next);
         if (result == FollowResult.STREAMING) {
-            status = stream.enter(name, this);
+            status = stream.enter(name, this, source.pathWatch.describe());
+            watch = new StallWatch(
+                    status, next, source.pathWatch.path(), event -> stream.report("sink " + name + ": " + event));
             status.durable(next, SystemEpochClock.INSTANCE.time());
             status.streaming(true);
             sender = new JournalSender(this, repair, next, request.deduplicates);
@@ -321,6 +324,11 @@ final class SourceLane extends Lane {
         return heads == null ? work : work + heads.doWork(status.durable());
     }
 
+    /** Returns whether the sink has confirmed frames since the last beat. */
+    boolean hasAdvanced() {
+        return !isEnded && status != null && watch.hasAdvanced(status.durable());
+    }
+
     /** Updates the status, once a second. The line is null if the driver has not measured it. */
     void onBeat(final LineStatus line, final long roundTripNs, final long elapsedNs) {
         if (status == null) {
@@ -336,6 +344,11 @@ final class SourceLane extends Lane {
                 line == null ? PeerStatus.UNKNOWN : line.lossPpm(),
                 (long) (bytes * NS_PER_SECOND / elapsedNs),
                 line == null ? PeerStatus.UNKNOWN : line.bytesPerSecond());
+        final long sinkDurable = status.durable();
+        watch.onBeat(
+                sinkDurable,
+                sinkDurable < control.durable() ? source.suspect(sinkDurable < sender.next()) : null,
+                source.pathWatch.path());
         beatBytes = sender.sentBytes();
         beatLineBytes = lineBytes;
         isBeatDue |= id == SOLE || control.durable() != beatDurable;

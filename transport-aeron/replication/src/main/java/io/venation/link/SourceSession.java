@@ -30,11 +30,15 @@ final class SourceSession extends LinkSession<SourceLane> {
     private final LinkSource.Options options;
     private StreamAccess access;
     private FrameOutput output;
+    private FrameDelivery delivery;
     /** Null if the driver measures nothing. */
     private LineStatus line;
 
     private int laneBudget = LANE_BURST;
     private int eventCount;
+    /** Whether the sink's position of any lane has advanced in the last beat. */
+    private boolean hasAdvanced;
+
     private long beatNs;
     private long roundTripNs = PeerStatus.UNKNOWN;
     /** Empty before the first request. */
@@ -73,6 +77,7 @@ final class SourceSession extends LinkSession<SourceLane> {
     public void onOpen() {
         access = new StreamAccess(streams, context, session.node());
         output = new FrameOutput(session, hasOldPeer(), context.totals());
+        delivery = new FrameDelivery(context.aeron().countersReader(), session.framePublication());
         line = options.lines().apply(session.framePublication());
         beatNs = context.clock().nanoTime();
     }
@@ -131,6 +136,12 @@ final class SourceSession extends LinkSession<SourceLane> {
     private void beat(final long nowNs) {
         line = options.lines().apply(session.framePublication());
         final boolean hasNewPermissions = access.refresh();
+        pathWatch.onBeat();
+        delivery.onBeat(isMeasured() ? line : null);
+        hasAdvanced = false;
+        for (int i = 0; i < lanes.size(); i++) {
+            hasAdvanced |= lanes.get(i).hasAdvanced();
+        }
         boolean hasStream = false;
         for (int i = 0; i < lanes.size(); i++) {
             final SourceLane lane = lanes.get(i);
@@ -155,6 +166,32 @@ final class SourceSession extends LinkSession<SourceLane> {
         laneBudget = Math.min(LANE_BURST, laneBudget + LANES_PER_BEAT);
         eventCount = 0;
         beatNs = nowNs;
+    }
+
+    /**
+     * Returns the likely cause if frames of a lane wait, or null if they only wait for their turn on a working path.
+     *
+     * @param hasSent whether the lane has sent frames that the sink has not confirmed.
+     */
+    StallCause suspect(final boolean hasSent) {
+        if (hasAdvanced) {
+            return hasSent ? StallCause.SINK_DISK : null;
+        }
+        if (pathWatch.fault() != null) {
+            return pathWatch.fault();
+        }
+        if (delivery.isFailing()) {
+            return StallCause.FRAMES_LOST;
+        }
+        if (delivery.isCrawling()) {
+            return null;
+        }
+        return hasSent ? StallCause.SINK_DISK : StallCause.NOT_SENT;
+    }
+
+    @Override
+    void onPathChange(final String event) {
+        options.log().accept(named(event));
     }
 
     @Override
@@ -190,7 +227,11 @@ final class SourceSession extends LinkSession<SourceLane> {
     }
 
     private String event(final SessionException failure) {
-        return "sink " + PrintableText.of(name.isEmpty() ? session.address() : name) + ": " + reason(failure);
+        return named(reason(failure));
+    }
+
+    private String named(final String event) {
+        return "sink " + PrintableText.of(name.isEmpty() ? session.address() : name) + ": " + event;
     }
 
     static String reason(final SessionException failure) {

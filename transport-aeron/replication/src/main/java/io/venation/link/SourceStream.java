@@ -165,13 +165,13 @@ final class SourceStream implements AutoCloseable {
         }
     }
 
-    /** Registers a sink. A former lane of the same sink ends. */
-    PeerStatus enter(final String sink, final SourceLane lane) {
+    /** Registers a sink. A former lane of the same sink ends. The text of the path ends the line in the log. */
+    PeerStatus enter(final String sink, final SourceLane lane, final String pathText) {
         final SourceLane former = sinks.put(sink, lane);
         if (former != null) {
             former.replace();
         }
-        report("sink " + sink + ": connected");
+        report("sink " + sink + ": connected" + pathText);
         if (lane.session().node() != null && !control.isCopy()) { // a site that a user has renamed must not count twice
             final TrustedNodes trusted = context.nodes().keys().trustedOrNone();
             // If the file of trusted nodes is unreadable, it lacks this sink too.

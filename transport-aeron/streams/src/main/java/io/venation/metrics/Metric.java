@@ -23,6 +23,8 @@ public enum Metric {
     LINK_WRITTEN_FRAMES_TOTAL("written frames", "Sequence of the next frame of the link."),
     LINK_DURABLE_FRAMES_TOTAL("durable frames", "Sequence of the first frame that is not durable at this site."),
     LINK_CONNECTED("connected", "1 if the other site is connected, else 0."),
+    LINK_STALLED("stalled", "1 if frames wait for a connected site, and the copy does not advance, else 0."),
+    LINK_OVER_TCP("over TCP", "1 if the connection to the other site uses TCP instead of UDP, else 0."),
     LINK_LAG_FRAMES("frames behind", "Frames of this site that are not durable at the other one."),
     LINK_LAG_SECONDS("time behind", "Age of the oldest frame that is not durable at the other site."),
     LINK_LOSS_RATIO("lost", "Share of the data that the line has lost since the connection began."),

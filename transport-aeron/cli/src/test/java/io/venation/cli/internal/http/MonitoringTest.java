@@ -52,6 +52,7 @@ final class MonitoringTest {
             Map.entry("VenationRefusesDatagrams", List.of("venation_refused_datagrams_total", "0+6000x30")),
             Map.entry("VenationSessionsFail", List.of("result=\"failed\"", "0+1x30")),
             Map.entry("VenationLinkDisconnected", List.of("venation_link_connected", "0+0x30")),
+            Map.entry("VenationLinkStalled", List.of("venation_link_stalled", "1+0x30")),
             Map.entry("VenationLinkLags", List.of("venation_link_lag_seconds", "0+60x30")),
             Map.entry("VenationDiskAlmostFull", List.of("venation_disk_free_bytes", "4096+0x30")),
             Map.entry("VenationNodesGone", List.of("state=\"gone\"", "1+0x30")),
