@@ -7,6 +7,7 @@ import io.venation.journal.PeerStatus;
 import io.venation.journal.StreamContent;
 import io.venation.link.ConsumerStatus;
 import io.venation.link.LinkMessageReader;
+import io.venation.link.SiteStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -54,6 +55,10 @@ public final class LinkStatusText {
             site.put("durable", peer.durable());
             site.put("heard_ms", peer.heardMs());
             site.put("error", peer.failure().isEmpty() ? null : peer.failure());
+            final SiteStatus status = SiteStatus.of(peer);
+            site.put("state", state(status));
+            site.put("stall", status.state() == SiteStatus.State.STALLED ? stall(status) : null);
+            site.put(PathText.FIELD, PathText.fields(status.path()));
             sites.add(site);
         }
         final JournalControl.Position position = control.durablePosition();
@@ -80,6 +85,20 @@ public final class LinkStatusText {
                 ConsumerStatus.list(directory, control, System.currentTimeMillis()).stream()
                         .map(LinkStatusText::consumer)
                         .toList());
+    }
+
+    /** Returns the word for the state of a site. */
+    public static String state(final SiteStatus site) {
+        return site.state().name().toLowerCase(Locale.ROOT);
+    }
+
+    private static Map<String, Object> stall(final SiteStatus site) {
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put(
+                "cause", site.cause() == null ? "unknown" : site.cause().name().toLowerCase(Locale.ROOT));
+        fields.put("since_ms", site.stalledSinceMs());
+        fields.put("text", site.problem());
+        return fields;
     }
 
     private static Map<String, Object> consumer(final ConsumerStatus consumer) {

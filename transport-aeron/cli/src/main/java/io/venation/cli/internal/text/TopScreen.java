@@ -1,19 +1,23 @@
 package io.venation.cli.internal.text;
 
+import io.venation.frame.PrintableText;
 import io.venation.metrics.Metric;
 import io.venation.metrics.Samples;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Formats one update of {@code venation top}: a table of metrics, and a table of peers. */
 public final class TopScreen {
     private static final String ROW = "%-40s %14s %18s";
+    private static final Set<Metric> FLAGS = Set.of(Metric.LINK_CONNECTED, Metric.LINK_STALLED, Metric.LINK_OVER_TCP);
 
     private TopScreen() {}
 
@@ -21,8 +25,10 @@ public final class TopScreen {
      * Contains the JSON of a status page.
      *
      * @param values by metric and by the values of the labels. Metrics of a later version are missing.
+     * @param notes  lines with the network paths and the stalls of a link.
      */
-    public record Status(String title, Map<Metric, Map<String, Double>> values, List<Metric> peerMetrics) {
+    public record Status(
+            String title, Map<Metric, Map<String, Double>> values, List<Metric> peerMetrics, List<String> notes) {
         public static Status of(final Map<String, Object> json) {
             final Map<Metric, Map<String, Double>> values = new EnumMap<>(Metric.class);
             final List<Metric> peerMetrics = new ArrayList<>();
@@ -44,7 +50,32 @@ public final class TopScreen {
             final Object subject = json.get("node") instanceof final String node
                     ? NodeStatusText.shorten(node)
                     : json.get("directory");
-            return new Status(json.get("command") + " " + subject, values, peerMetrics);
+            return new Status(json.get("command") + " " + subject, values, peerMetrics, notes(json));
+        }
+
+        private static List<String> notes(final Map<String, Object> json) {
+            final Set<String> notes = new LinkedHashSet<>(); // the streams of a site share its path
+            addNotes(notes, json, "");
+            if (json.get("streams") instanceof final List<?> streams) {
+                for (final Object stream : streams) {
+                    addNotes(notes, (Map<?, ?>) stream, " " + ((Map<?, ?>) stream).get("name"));
+                }
+            }
+            return notes.stream().map(PrintableText::of).toList();
+        }
+
+        private static void addNotes(final Set<String> notes, final Map<?, ?> journal, final String stream) {
+            if (journal.get("sites") instanceof final List<?> sites) {
+                for (final Object entry : sites) {
+                    final Map<?, ?> site = (Map<?, ?>) entry;
+                    if (site.get(PathText.FIELD) instanceof final Map<?, ?> path) {
+                        notes.add(site.get("name") + ": over " + path.get("text"));
+                    }
+                    if (site.get("stall") instanceof final Map<?, ?> stall) {
+                        notes.add(site.get("name") + stream + " is stalled: " + stall.get("text"));
+                    }
+                }
+            }
         }
 
         double value(final Metric metric, final String label) {
@@ -79,6 +110,10 @@ public final class TopScreen {
             lines.add("");
             addPeers(lines, status);
         }
+        if (!status.notes().isEmpty()) {
+            lines.add("");
+            lines.addAll(status.notes());
+        }
         return lines;
     }
 
@@ -103,9 +138,7 @@ public final class TopScreen {
                 row.add(
                         value == null
                                 ? "-"
-                                : metric == Metric.LINK_CONNECTED
-                                        ? value > 0 ? "yes" : "no"
-                                        : format(metric.unit(), value));
+                                : FLAGS.contains(metric) ? value > 0 ? "yes" : "no" : format(metric.unit(), value));
             }
         }
         final int[] widths = new int[rows.getFirst().size()];

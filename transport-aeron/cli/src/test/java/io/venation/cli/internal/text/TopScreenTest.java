@@ -12,6 +12,7 @@ final class TopScreenTest {
         return new TopScreen.Status(
                 "receive in",
                 Map.of(Metric.UPTIME_SECONDS, Map.of("", uptime), Metric.REJECTED_FRAMES_TOTAL, rejected),
+                List.of(),
                 List.of());
     }
 

@@ -5,6 +5,7 @@ import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.Amount;
 import io.venation.cli.internal.text.LinkStatusText;
+import io.venation.cli.internal.text.PathText;
 import io.venation.cli.internal.text.StatusJson;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.JournalControl;
@@ -14,6 +15,7 @@ import io.venation.journal.StreamContent;
 import io.venation.link.ConsumerStatus;
 import io.venation.link.LinkMessageReader;
 import io.venation.link.LinkMetrics;
+import io.venation.link.SiteStatus;
 import io.venation.metrics.Samples;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,7 +35,8 @@ import picocli.CommandLine.Parameters;
         description = "Show how far the copies and the consumers of a stream are.",
         footer = {
             "",
-            "The line of a site shows the round trip, the lost packets, and the rate with the capacity of the line.",
+            "The line of a site shows the round trip, the lost packets, the rate with the capacity of the line, and the"
+                    + " network path. A site is stalled if frames wait and the copy has not advanced for 5 s. Its line then shows the likely cause.",
             "",
             "Examples:",
             "  venation link status /srv/orders",
@@ -89,13 +92,14 @@ public final class LinkStatusCommand extends StorageCommand {
         }
         console().line(FORMAT.formatted("site", "state", "durable there", "behind", "line"));
         for (final PeerStatus peer : control.peers()) {
+            final SiteStatus site = SiteStatus.of(peer);
             console()
                     .line(FORMAT.formatted(
                             peer.name(),
-                            state(peer),
+                            LinkStatusText.state(site),
                             String.format(Locale.ROOT, "%,d", peer.durable()),
                             behind(control, peer, nowMs),
-                            peer.isStreaming() ? line(peer) : failure(peer)));
+                            describe(peer, site, nowMs)));
         }
         printConsumers(control, nowMs);
     }
@@ -117,8 +121,14 @@ public final class LinkStatusCommand extends StorageCommand {
         }
     }
 
-    private static String state(final PeerStatus peer) {
-        return peer.isStreaming() ? "streaming" : "unreachable";
+    private static String describe(final PeerStatus peer, final SiteStatus site, final long nowMs) {
+        return switch (site.state()) {
+            case STREAMING -> line(peer) + PathText.suffix(site.path());
+            case STALLED ->
+                "no progress for " + Math.max(0, TimeUnit.MILLISECONDS.toSeconds(nowMs - site.stalledSinceMs())) + " s"
+                        + PathText.suffix(site.path()) + ": " + site.problem();
+            case UNREACHABLE -> failure(peer);
+        };
     }
 
     private String behind(final JournalControl control, final PeerStatus peer, final long nowMs) throws IOException {

@@ -100,7 +100,16 @@ public final class LinkWriteCommand extends StorageCommand {
         }
         if (printsLastPosition) {
             printLastPosition();
-        } else if (hasMessages) {
+        } else {
+            try (StallReporter _ = StallReporter.start(directory, acknowledgement, console()::error)) {
+                write(hasMessages);
+            }
+        }
+        return VenationMain.EXIT_OK;
+    }
+
+    private void write(final boolean hasMessages) throws IOException {
+        if (hasMessages) {
             try (LinkMessageWriter writer =
                     LinkMessageWriter.open(directory, acknowledgement, keep.retention(), messages.limits())) {
                 final MessageInput input =
@@ -110,7 +119,6 @@ public final class LinkWriteCommand extends StorageCommand {
         } else {
             new ByteWriting(this, directory, acknowledgement).run(keep.retention());
         }
-        return VenationMain.EXIT_OK;
     }
 
     /** The writers check this too, but only after a take-over, and without the names of the options. */
