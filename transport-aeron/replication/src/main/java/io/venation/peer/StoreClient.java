@@ -24,6 +24,7 @@ import io.venation.seal.FrameVerifier;
 import io.venation.session.ClientSession;
 import io.venation.session.ControlText;
 import io.venation.session.ControlWriter;
+import io.venation.session.PathStatus;
 import io.venation.session.Session;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
@@ -457,6 +458,15 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
      */
     public long roundTrips() {
         return roundTrips;
+    }
+
+    /**
+     * Returns the network path to the server.
+     *
+     * @return a new snapshot; null if the session has no probed path.
+     */
+    public PathStatus path() {
+        return session.path();
     }
 
     /**

@@ -288,6 +288,7 @@ final class InboundTransfer implements SessionHandler {
                         TransferSummary.label(context.kernels()),
                         frames == null ? new byte[FrameKernels.DIGEST_LENGTH] : frames.chainHead(),
                         content == null || failure != null ? null : content.root(),
-                        failure == null ? null : failure.getMessage()));
+                        failure == null ? null : failure.getMessage(),
+                        session.path()));
     }
 }

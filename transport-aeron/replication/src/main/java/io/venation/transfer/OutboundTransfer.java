@@ -210,7 +210,8 @@ final class OutboundTransfer implements SessionHandler {
                 TransferSummary.label(context.kernels()),
                 frames == null ? new byte[FrameKernels.DIGEST_LENGTH] : frames.chainHead(),
                 ended == null || failure != null ? null : ended.root(),
-                failure == null ? null : failure.getMessage());
+                failure == null ? null : failure.getMessage(),
+                session.path());
     }
 
     TransferSummary summary() {

@@ -3,6 +3,7 @@ package io.venation.transfer;
 import io.venation.codec.session.FailureCode;
 import io.venation.hashing.FrameKernels;
 import io.venation.receipt.Digest;
+import io.venation.session.PathStatus;
 import io.venation.session.SessionException;
 
 /**
@@ -20,6 +21,7 @@ import io.venation.session.SessionException;
  * @param chainHead 32 bytes, the head of the receipt chain.
  * @param root      root of a complete object; null if files were sent.
  * @param failure   null if all data is verified and durable, else one line.
+ * @param path      the network path at the end of the transfer; null if the session has no probed path.
  */
 public record TransferSummary(
         String peer,
@@ -33,7 +35,25 @@ public record TransferSummary(
         String kernel,
         byte[] chainHead,
         Digest root,
-        String failure) {
+        String failure,
+        PathStatus path) {
+
+    /** Creates a summary without a network path. */
+    public TransferSummary(
+            final String peer,
+            final String name,
+            final long bytes,
+            final long files,
+            final long frames,
+            final long shared,
+            final long nanos,
+            final long rejected,
+            final String kernel,
+            final byte[] chainHead,
+            final Digest root,
+            final String failure) {
+        this(peer, name, bytes, files, frames, shared, nanos, rejected, kernel, chainHead, root, failure, null);
+    }
 
     /** Returns the number of rejected frames. The first one ends the transfer. */
     static long rejected(final SessionException failure) {
@@ -49,7 +69,7 @@ public record TransferSummary(
     /** Returns the same result with another failure. */
     TransferSummary withFailure(final String text) {
         return new TransferSummary(
-                peer, name, bytes, files, frames, shared, nanos, rejected, kernel, chainHead, root, text);
+                peer, name, bytes, files, frames, shared, nanos, rejected, kernel, chainHead, root, text, path);
     }
 
     /**

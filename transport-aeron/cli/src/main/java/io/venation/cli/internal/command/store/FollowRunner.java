@@ -163,11 +163,13 @@ final class FollowRunner implements FollowListener {
             fields.put("seconds", seconds);
             command.console().line(Json.of(fields));
         } else {
+            final Map<String, Object> network = new LinkedHashMap<>();
+            costs.accept(network);
             command.console()
                     .line(String.format(
                             Locale.ROOT,
                             "log position %,d of %,d: %s fetched (%s), %,d shared, %,d roots pinned, %,d unpinned,"
-                                    + " %,d incomplete, %.3f s",
+                                    + " %,d incomplete, %.3f s%s",
                             result.sequence(),
                             result.end(),
                             Amount.frames(frames.fetched()),
@@ -176,7 +178,8 @@ final class FollowRunner implements FollowListener {
                             result.pins(),
                             result.unpins(),
                             result.incompleteRoots(),
-                            seconds));
+                            seconds,
+                            StoreSources.pathText(network)));
         }
     }
 

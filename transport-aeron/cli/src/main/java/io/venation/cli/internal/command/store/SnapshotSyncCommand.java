@@ -445,7 +445,7 @@ public final class SnapshotSyncCommand extends StorageCommand {
                     .line(String.format(
                             Locale.ROOT,
                             "%,d of %,d roots complete, %s fetched (%s), %,d shared, %,d missing, %,d malformed,"
-                                    + " %s%.3f s",
+                                    + " %s%.3f s%s",
                             complete,
                             rootCount,
                             Amount.frames(sum.fetched()),
@@ -454,7 +454,8 @@ public final class SnapshotSyncCommand extends StorageCommand {
                             sum.missing(),
                             sum.malformed(),
                             crossed,
-                            seconds));
+                            seconds,
+                            StoreSources.pathText(peers)));
             return;
         }
         final Map<String, Object> fields = new LinkedHashMap<>();

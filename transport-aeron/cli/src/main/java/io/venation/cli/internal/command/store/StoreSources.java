@@ -11,6 +11,7 @@ import io.venation.cli.internal.option.ReceivePortOption;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.option.StoreOpener;
 import io.venation.cli.internal.process.Signals;
+import io.venation.cli.internal.text.PathText;
 import io.venation.file.SourcePaths;
 import io.venation.frame.LatticeFrame;
 import io.venation.host.DistributedCAM;
@@ -19,6 +20,7 @@ import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
 import io.venation.security.KeyDirectory;
 import io.venation.session.NodeConnections;
+import io.venation.session.PathStatus;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.store.FrameSource;
@@ -30,9 +32,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -44,6 +48,8 @@ import org.agrona.concurrent.IdleStrategy;
  * {@link CommandFailure}, so that the command cleans up. One thread.
  */
 final class StoreSources implements AutoCloseable {
+    private static final String PATHS_FIELD = "network_paths";
+
     /** Describes the valid names in the help of options and parameters. */
     static final String NAMES =
             "a directory, HOST:PORT of `venation store serve`, or a trusted node that has an address"
@@ -191,7 +197,7 @@ final class StoreSources implements AutoCloseable {
         return sources.get(index).name();
     }
 
-    /** Adds the round trips and the bytes of all peers to a report. Adds nothing if all stores are directories. */
+    /** Adds the round trips, the bytes and the network paths of all peers to a report. Adds nothing if all stores are directories. */
     void report(final Map<String, Object> fields) {
         final List<StoreClient> peers = sources.stream()
                 .map(Source::frames)
@@ -205,7 +211,29 @@ final class StoreSources implements AutoCloseable {
             fields.put(
                     "wire_bytes",
                     peers.stream().mapToLong(StoreClient::wireBytes).sum());
+            fields.put(PATHS_FIELD, paths());
         }
+    }
+
+    private List<Map<String, Object>> paths() {
+        final List<Map<String, Object>> paths = new ArrayList<>();
+        for (final Source source : sources) {
+            final PathStatus path = source.frames() instanceof final StoreClient peer ? peer.path() : null;
+            if (path != null) {
+                paths.add(new LinkedHashMap<>(Map.of("source", source.name())));
+                paths.getLast().putAll(PathText.fields(path));
+            }
+        }
+        return paths;
+    }
+
+    /** Returns the end of a summary, which names the different network paths of a {@link #report}. */
+    static String pathText(final Map<String, Object> report) {
+        return ((List<?>) report.getOrDefault(PATHS_FIELD, List.of()))
+                .stream()
+                        .map(path -> ", over " + ((Map<?, ?>) path).get("text"))
+                        .distinct()
+                        .collect(Collectors.joining());
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.text.Amount;
+import io.venation.cli.internal.text.PathText;
 import io.venation.transfer.TransferSummary;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -51,6 +52,7 @@ public final class TransferReport {
         fields.put("rejected", summary.rejected());
         fields.put("kernel", summary.kernel());
         fields.put("chain_head", HexFormat.of().formatHex(summary.chainHead()));
+        fields.put(PathText.FIELD, PathText.fields(summary.path()));
         fields.put("ok", summary.ok());
         return fields;
     }
@@ -60,7 +62,7 @@ public final class TransferReport {
                 summary.root() == null ? "" : String.format(Locale.ROOT, ", %,d shared", summary.shared());
         final String frames = Amount.frames(summary.frames()) + " verified" + shared;
         return Amount.moved(summary.bytes(), summary.files(), frames, summary.seconds())
-                + ", kernel " + summary.kernel()
+                + ", kernel " + summary.kernel() + PathText.suffix(summary.path())
                 + System.lineSeparator() + "chain head "
                 + HexFormat.of().formatHex(summary.chainHead())
                 + (summary.root() == null ? "" : System.lineSeparator() + summary.root());
