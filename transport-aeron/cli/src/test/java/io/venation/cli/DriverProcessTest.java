@@ -121,7 +121,7 @@ final class DriverProcessTest {
 
     @Test
     @Tag("slow")
-    void shouldSayInOneLineThatSharedMemoryIsFull() throws Exception {
+    void shouldSayThatSharedMemoryAndTheTemporaryDirectoryAreFull() throws Exception {
         final Path small = Files.createDirectory(folder.resolve("small"));
         final String shrink = "mount -o remount,size=8m /dev/shm && mount -t tmpfs -o size=8m tmpfs '" + small + "'";
         final CommandRun outcome = Forked.run(
@@ -137,8 +137,9 @@ final class DriverProcessTest {
                 .lines()
                 .filter(line -> !line.startsWith("NOTE: Picked up JDK_JAVA_OPTIONS"))
                 .toList();
-        assertEquals(1, errors.size(), outcome::toString);
-        assertTrue(errors.getFirst().contains("no room for the media driver in " + small), outcome::toString);
+        assertEquals(2, errors.size(), outcome::toString);
+        assertTrue(errors.getFirst().contains("/dev/shm has 8.0 MiB free of 8.0 MiB"), outcome::toString);
+        assertTrue(errors.getLast().contains("no room for the media driver in " + small), outcome::toString);
     }
 
     /** Streams between nodes stay open for days, so their senders do not begin them again. */
