@@ -59,6 +59,14 @@ final class KeyedServicesTest {
             final CommandRun synced = client.run("snapshot", "sync", "site-a", path("copy"));
             assertEquals(0, synced.exitCode(), synced::toString);
             assertTrue(synced.out().startsWith("1 of 1 roots complete"), synced::toString);
+            assertTrue(synced.out().contains(" s, over "), synced::toString);
+            final CommandRun overTcp =
+                    client.run("snapshot", "sync", "site-a", path("copy"), "--tcp", "always", "--json");
+            assertTrue(
+                    overTcp.out()
+                            .matches(
+                                    "(?s).*\"network_paths\": ?\\[\\{\"source\": ?\"site-a\", ?\"transport\": ?\"tcp\".*"),
+                    overTcp::toString);
             final CommandRun refused = guest.run("snapshot", "sync", "site-a:" + port, path("none"));
             assertEquals(1, refused.exitCode(), refused::toString);
             assertTrue(refused.err().contains("not allowed"), refused::toString);
@@ -67,6 +75,21 @@ final class KeyedServicesTest {
             serve.waitFor(
                     () -> serve.out().contains("venation keys trust guest " + guest.id() + " --allow store-read"));
             serve.interrupt();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldNameThePathOfATransfer() throws Exception {
+        final String file = Files.writeString(folder.resolve("file"), "text").toString();
+        server.trust("site-b", client, "--allow", "send:" + path("inbox"));
+        try (Threaded receive = server.serve("receive", "--into", path("inbox"), "--listen", address, "--json")) {
+            receive.waitFor(() -> receive.err().contains("until interrupted"));
+            final CommandRun sent = client.run("send", file, "--to", "site-a", "--tcp", "always");
+            assertTrue(sent.out().contains(", over TCP"), sent::toString);
+            receive.waitFor(() -> receive.out().contains("chain_head"));
+            assertTrue(receive.out().matches("(?s).*\"network_path\": ?\\{\"transport\": ?\"tcp\".*"), receive.out());
+            receive.interrupt();
         }
     }
 
@@ -89,7 +112,9 @@ final class KeyedServicesTest {
                 source.waitFor(() -> source.err().contains(" to 2 trusted nodes until interrupted"));
                 write("first");
                 final CommandRun status = CommandRun.of("link", "status", path("orders"));
-                assertTrue(status.out().matches("(?s).*\nsite-b +streaming .*"), status::toString);
+                assertTrue(status.out().matches("(?s).*\nsite-b +streaming .*, over (UDP|TCP).*"), status::toString);
+                source.waitFor(() -> source.err().contains("sink site-b: connected, over "));
+                assertTrue(sink.err().contains("continuing at frame 0, over "), sink.err());
 
                 client.keys("rotate"); // the running session gets new keys
                 source.waitFor(() -> server.keys("list").out().contains("site-b " + client.id()));
