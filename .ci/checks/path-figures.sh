@@ -58,7 +58,7 @@ time_pause() {
 
 # Each round has a new connection, which begins with an MTU of 1,500.
 measure_pauses() {
-    local name message open=("$nat" "$no_icmp" "$no_fragments")
+    local name message open=("$nat" "$no_icmp")
     message=$(head -c 15000 /dev/urandom | base64 -w 0)
     mkfifo "$work/messages" "$work/reader.log"
     echo | at 1 link write orders --lines 2>/dev/null

@@ -102,6 +102,15 @@ trust_sites() {
     done
 }
 
+# The sites drop all IP fragments from now on, which the router would create after its own rules.
+drop_fragments() {
+    local n
+    for n in 1 2 3; do
+        ip netns exec "$space-$n" nft 'table inet no_fragments { chain pre { type filter hook prerouting priority -450;
+            ip frag-off & 0x3fff != 0 drop; exthdr frag exists drop; }; }'
+    done
+}
+
 # Replaces the rules of the router. Each argument is one of those below.
 rules() { printf '%s\n' 'flush ruleset' "$@" | router nft -f -; }
 
@@ -111,13 +120,11 @@ nat='table inet nat {
     chain pass { type filter hook forward priority 0; ct state established,related accept; iifname "r1" drop; }; }'
 no_udp='table inet no_udp { chain pass { type filter hook forward priority 0; meta l4proto udp drop; }; }'
 no_udp_answers='table inet no_answers { chain pass { type filter hook forward priority 0; iifname "r1" meta l4proto udp drop; }; }'
-no_fragments='table inet no_fragments { chain pre { type filter hook prerouting priority -450;
-    ip frag-off & 0x3fff != 0 drop; exthdr frag exists drop; }; }'
 # The router reports no packet as too long. It lowers the segments of TCP instead, as such gateways do.
 no_icmp='table inet no_icmp {
     chain out { type filter hook output priority 0; icmp type destination-unreachable drop; icmpv6 type packet-too-big drop; }
     chain pass { type filter hook forward priority -10; tcp flags syn tcp option maxseg size set 1200; }; }'
-export nat no_udp no_udp_answers no_fragments no_icmp
+export nat no_udp no_udp_answers no_icmp
 
 # Sets the MTU behind the router. The interfaces of the sites keep theirs.
 path_mtu() {

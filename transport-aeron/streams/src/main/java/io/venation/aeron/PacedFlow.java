@@ -252,7 +252,7 @@ final class PacedFlow extends UnicastFlowControl {
                 && bandwidth >= FILLER_RATE;
     }
 
-    /** Returns whether zeros should extend nearly full datagrams to the MTU, so that they do not end a {@link DatagramBatch}. */
+    /** Returns whether zeros should extend nearly full datagrams to the MTU, so that they do not end a batch. */
     boolean fillsDatagrams() {
         return fillsDatagrams;
     }

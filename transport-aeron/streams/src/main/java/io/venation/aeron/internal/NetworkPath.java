@@ -249,16 +249,18 @@ public final class NetworkPath {
         }
     }
 
-    /** Sends a datagram of the driver's receiver. A whole one is never fragmented. */
-    void sendUdp(final ByteBuffer message, final Route route, final int reservedBytes, final boolean isWhole) {
+    /** Sends a datagram of the driver's receiver. A whole one is never fragmented. Returns false without keys or credit. */
+    boolean sendUdp(final ByteBuffer message, final Route route, final int reservedBytes, final boolean isWhole) {
         final ByteBuffer datagram = peer == null ? message : socket.cipher().encrypt(message, peer);
-        if (datagram != null && route.trySpend(datagram.remaining(), reservedBytes)) {
-            if (isWhole) {
-                socket.segments().sendWhole(datagram, route.address());
-            } else {
-                socket.segments().sendUrgent(datagram, route.address());
-            }
+        if (datagram == null || !route.trySpend(datagram.remaining(), reservedBytes)) {
+            return false;
         }
+        if (isWhole) {
+            socket.segments().sendWhole(datagram, route.address());
+        } else {
+            socket.segments().sendUrgent(datagram, route.address());
+        }
+        return true;
     }
 
     /** Runs one turn of the driver's receiver. Returns the work done. */

@@ -102,6 +102,7 @@ final class PathMonitor {
     void restart(final int highestMtu) {
         search.restart(highestMtu);
         searchRound = round + 1;
+        overTcp.clear(round);
         isAnswered = true;
         isDue = true;
     }

@@ -91,12 +91,13 @@ final class PathProbes implements PathMonitor.Probes {
 
     @Override
     public void sendUdp(final int round, final int mtu) {
-        if (monitored != null) {
-            probe(monitored, 0, round, mtu, RESERVED_BYTES);
+        if (monitored != null && !probe(monitored, 0, round, mtu, RESERVED_BYTES) && mtu <= MtuSearch.BASE_MTU) {
+            probe(monitored, 0, round, PathMonitor.SHORTEST_MTU, 0); // validates the address with little credit
         }
     }
 
-    private void probe(final Route route, final int flags, final int round, final int mtu, final int reservedBytes) {
+    /** Returns false if the address lacks the credit, or this end the keys. */
+    private boolean probe(final Route route, final int flags, final int round, final int mtu, final int reservedBytes) {
         final ByteBuffer probe = write(
                 PathLayout.PROBE_TYPE,
                 flags,
@@ -105,7 +106,7 @@ final class PathProbes implements PathMonitor.Probes {
                 mtu,
                 path.socket().local());
         final int length = Math.min(mtu - path.overhead(route), PathLayout.DATAGRAM_LIMIT);
-        path.sendUdp(probe.limit(length), route, reservedBytes, mtu > MtuSearch.BASE_MTU);
+        return path.sendUdp(probe.limit(length), route, reservedBytes, mtu > MtuSearch.BASE_MTU);
     }
 
     @Override
@@ -164,6 +165,9 @@ final class PathProbes implements PathMonitor.Probes {
             path.tunnel().answer(fields, 0, PathLayout.PROBE_LENGTH);
         }
         if (isTcp) {
+            if (path.isClient() && !path.mustUseTcp()) { // the server may only lack the address of this end
+                sendUdp(monitor.round(), MtuSearch.BASE_MTU);
+            }
             return;
         }
         final Route route = routes.onProbe(source, round, length);
