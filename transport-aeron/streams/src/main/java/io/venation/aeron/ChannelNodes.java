@@ -21,6 +21,12 @@ public interface ChannelNodes {
     InetSocketAddress UNKNOWN = InetSocketAddress.createUnresolved("unknown", 0);
 
     /**
+     * Aeron's MTU between machines. With encryption (28 bytes), UDP (8) and IPv6 (40), a packet fits the 1,280 bytes that every path of
+     * IPv6 carries without fragments.
+     */
+    int MTU = 1_184;
+
+    /**
      * Returns the keys for the other nodes, and for the node itself.
      *
      * @return from {@link DatagramKeys#ofNodes}.

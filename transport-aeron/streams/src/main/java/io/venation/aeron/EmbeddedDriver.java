@@ -233,7 +233,7 @@ public final class EmbeddedDriver implements AutoCloseable {
                                 new WorkingIdleStrategy(paths::onReceiverTurn, DriverIdleStrategy.of(idle)));
             } else {
                 context.sharedIdleStrategy(signal.newDriverStrategy())
-                        .mtuLength(nodes.source().isLoopbackAddress() ? LOOPBACK_MTU : context.mtuLength())
+                        .mtuLength(nodes.source().isLoopbackAddress() ? LOOPBACK_MTU : nodeMtu())
                         .nameResolver(new NodeResolver(nodes))
                         .senderPortManager(new NodePorts(true, nodes.source(), signal))
                         .receiverPortManager(new NodePorts(false, nodes.source(), signal));
@@ -281,6 +281,10 @@ public final class EmbeddedDriver implements AutoCloseable {
                 .socketRcvbufLength(windowLength)
                 .initialWindowLength(windowLength)
                 .errorHandler(errorHandler);
+    }
+
+    private static int nodeMtu() {
+        return SystemUtil.getSizeAsInt(Configuration.MTU_LENGTH_PROP_NAME, ChannelNodes.MTU);
     }
 
     /** Creates the settings of a client, for an embedded or an external driver. */

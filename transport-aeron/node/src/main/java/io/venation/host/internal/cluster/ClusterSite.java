@@ -9,6 +9,7 @@ import io.aeron.archive.client.ArchiveException;
 import io.aeron.cluster.RecordingLog;
 import io.aeron.cluster.service.ClusterTerminationException;
 import io.aeron.exceptions.AeronException;
+import io.venation.aeron.ChannelNodes;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.WorkSignal;
 import io.venation.frame.OffHeap;
@@ -95,6 +96,7 @@ public final class ClusterSite implements AutoCloseable {
                 .controlChannel(channel(node, PORT, "64k"))
                 .replicationChannel(channel(node, PORT, "64k"))
                 .archiveClientContext(new AeronArchive.Context()
+                        .controlMtuLength(ChannelNodes.MTU) // these channels ignore the MTU of the driver
                         .controlResponseChannel(channel(node, PORT, "64k"))
                         .controlResponseStreamId(streams.archiveAnswers()))
                 .controlStreamId(streams.archiveRequests())
