@@ -32,4 +32,9 @@
     <field name="ledger" id="1" type="Digest" description="its id"/>
     <data name="message" id="2" type="varBytes" description="of this schema, or of the schemas ledger and consensus, with its header"/>
   </sbe:message>
+  <sbe:message name="Probing" id="8" description="the sender answers probes over UDP, so the receiver can test the path to it">
+    <field name="isSearching" id="1" type="BooleanType" description="the sender has no contact with a cluster, and requests this message"/>
+    <field name="isUnanswered" id="2" type="BooleanType" description="its probes of the receiver get no answer"/>
+    <field name="missesLog" id="3" type="BooleanType" description="it is a member, and the log does not arrive at its ports"/>
+  </sbe:message>
 </sbe:messageSchema>

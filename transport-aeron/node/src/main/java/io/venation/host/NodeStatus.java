@@ -13,7 +13,7 @@ import java.util.Map;
  * @param node       id of the node.
  * @param members    all known nodes, in the order of their sites.
  * @param latenciesNs round trip to each neighbour that has answered.
- * @param problems   by node: why there is no connection to it.
+ * @param problems   by node: why there is no connection to it, over TCP or UDP.
  * @param lies       by node that has lied to the other members of the ledger: what it has done, and the file that proves it.
  * @param invalid    by node that has sent invalid messages: the last one. This proves nothing to others.
  * @param suspected  by node that is slow or silent: the reason.

@@ -276,8 +276,8 @@ public final class VenationNode implements AutoCloseable {
                 : context.applications;
         if (applications != null) {
             final Consumer<String> warnings = LoggerFactory.getLogger(ClusterLedger.class)::warn;
-            final LedgerResources shared =
-                    LedgerResources.launch(peers, channels, () -> neighbours, errors, warnings, context.usesStore);
+            final LedgerResources shared = LedgerResources.launch(
+                    peers, members, channels, () -> neighbours, errors, warnings, context.usesStore);
             ledger = HostedLedger.launch(shared, directory, founding, applications);
             publicLedger = new ClusterLedger(ledger);
             if (context.choosesLedgerMembers) {
@@ -552,10 +552,14 @@ public final class VenationNode implements AutoCloseable {
             return "keeps a ledger whose members do not trust each other. Replace it there first: venation ledger members NODE…";
         }
         // A named ledger does not count. Otherwise a hostile node could create one, and nobody could remove the node.
-        return ledger != null && losesMajority(ledger.history().latest(), node)
-                ? "without this node, too few members of the ledger would remain. If most of them are lost, run venation ledger"
-                        + " recover. Otherwise replace the node first: venation ledger members NODE…"
-                : null;
+        if (ledger == null || !losesMajority(ledger.history().latest(), node)) {
+            return null;
+        }
+        return "without this node, too few members of the ledger would remain. "
+                + (ledger.diagnosis().hasLiveQuorum()
+                        ? "Replace the node first: venation ledger members NODE…"
+                        : "If most of them are lost, run venation ledger recover. Otherwise start them, and replace the node"
+                                + " first: venation ledger members NODE…");
     }
 
     private boolean losesMajority(final Epoch epoch, final Digest removed) {
@@ -633,6 +637,7 @@ public final class VenationNode implements AutoCloseable {
                 problems.put(member.node(), problem);
             }
         }
+        blockedPorts().reversed().forEach(blocked -> problems.put(blocked.node(), blocked.message()));
         final Samples counters = new Samples();
         peers.counters().addTo(counters);
         if (ledger != null) {
@@ -707,6 +712,19 @@ public final class VenationNode implements AutoCloseable {
         return ledger == null
                 ? List.of()
                 : ledger.history().latest().members().stream().map(NodeId::of).toList();
+    }
+
+    /**
+     * Returns the UDP ports that a ledger needs and cannot reach, at this node or at others. Does not wait for the ledgers.
+     *
+     * <p>Nodes test their paths only while one of them has no contact with the members. A result appears after about 15 s.
+     *
+     * @return one entry for each node and ledger, those of the main ledger first.
+     */
+    public List<BlockedPorts> blockedPorts() {
+        return ledgers()
+                .flatMap(each -> each.diagnosis().blockedPorts().stream())
+                .toList();
     }
 
     /**

@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.cli.CommandFailure;
 import io.venation.frame.LatticeCoordinates;
+import io.venation.host.BlockedPorts;
 import io.venation.host.DiskUsage;
 import io.venation.host.NodeMetrics;
 import io.venation.host.NodeStatus;
 import io.venation.host.PlannedChange;
+import io.venation.host.VenationNode;
 import io.venation.metrics.Metrics;
 import io.venation.metrics.Samples;
 import io.venation.overlay.Member;
@@ -23,31 +25,36 @@ import java.util.Map;
 
 /** Formats the status of a node as JSON, for the page, for {@code node status} and for scripts. */
 public final class NodeStatusText {
+    /** The field with the UDP ports that the ledgers cannot reach. */
+    public static final String BLOCKED_UDP = "blocked_udp";
+
     private static final int SHORT_LENGTH = 14;
 
     private NodeStatusText() {}
 
     /** Returns the same text as the page of the node. If the process cannot read its disk, the values of the disk are missing. */
     public static String of(final NodeStatus status, final Metrics.Source process) {
-        return of(status, List.of(), process);
+        return of(status, null, process);
     }
 
-    /** Does the same with the members of the main ledger. */
-    public static String of(final NodeStatus status, final List<NodeId> members, final Metrics.Source process) {
+    /** Does the same with the members of the main ledger and the blocked ports of a node, unless it is null. */
+    public static String of(final NodeStatus status, final VenationNode node, final Metrics.Source process) {
         final Samples metrics = NodeMetrics.of(status);
         try {
             process.addTo(metrics);
         } catch (final IOException e) {
             // other commands need the status to repair the network
         }
-        return StatusJson.of("venation node start", metrics, fields(status, members));
+        return StatusJson.of("venation node start", metrics, fields(status, node));
     }
 
     public static Map<String, Object> fields(final NodeStatus status) {
-        return fields(status, List.of());
+        return fields(status, null);
     }
 
-    public static Map<String, Object> fields(final NodeStatus status, final List<NodeId> members) {
+    public static Map<String, Object> fields(final NodeStatus status, final VenationNode node) {
+        final List<NodeId> members = node == null ? List.of() : node.ledgerMembers();
+        final List<BlockedPorts> blocked = node == null ? List.of() : node.blockedPorts();
         final Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("network", status.network().toString());
         fields.put("node", name(status.node()));
@@ -56,6 +63,7 @@ public final class NodeStatusText {
                 status.members().stream().map(member -> member(status, member)).toList());
         fields.put("leader", status.leader() == null ? null : name(status.leader()));
         fields.put("main_ledger_members", members.stream().map(NodeId::toString).toList());
+        fields.put(BLOCKED_UDP, blocked.stream().map(NodeStatusText::blocked).toList());
         fields.put("access", status.access());
         fields.put(
                 "changes", status.changes().stream().map(NodeStatusText::change).toList());
@@ -72,6 +80,16 @@ public final class NodeStatusText {
             messages.add(message);
         }
         fields.put("messages", messages);
+        return fields;
+    }
+
+    private static Map<String, Object> blocked(final BlockedPorts blocked) {
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("node", name(blocked.node()));
+        fields.put("ports", blocked.ports());
+        fields.put(
+                "senders", blocked.senders().stream().map(NodeStatusText::name).toList());
+        fields.put("message", blocked.message());
         return fields;
     }
 
@@ -159,6 +177,12 @@ public final class NodeStatusText {
                     + ". List the nodes: venation node status --json");
         }
         return NodeId.parse(found.getFirst());
+    }
+
+    /** Returns the blocked UDP ports in a parsed status. That of an older node has none. */
+    public static List<Map<?, ?>> blockedUdp(final Map<String, Object> status) {
+        return ((List<?>) status.getOrDefault(BLOCKED_UDP, List.of()))
+                .stream().<Map<?, ?>>map(blocked -> (Map<?, ?>) blocked).toList();
     }
 
     /** Returns the nodes in a parsed status. */

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -50,7 +51,11 @@ public final class ClusterSite implements AutoCloseable {
     private static final Pattern DAMAGE = Pattern.compile(
             "(?:CRC checksum mismatch|unexpected end of recording|recording segment not found).*segmentFile=((\\d+)-\\d+\\.rec)");
 
+    /** The errors of a member that has heard the leader at the first port, and has then waited in vain at a port of the log. */
+    private static final Pattern MISSED_LOG = Pattern.compile("failed to join (?:live|catchup) log$");
+
     private final Set<Long> damagedRecordings = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger missedLogCount = new AtomicInteger();
     private final EmbeddedDriver driver;
     private final String node;
     private final Path directory;
@@ -77,7 +82,10 @@ public final class ClusterSite implements AutoCloseable {
         this.driver = driver;
         this.node = node;
         this.directory = directory;
-        this.errors = error -> report(errors, error);
+        this.errors = error -> {
+            countMissedLog(error);
+            report(errors, error);
+        };
         this.streams = streams;
     }
 
@@ -164,6 +172,17 @@ public final class ClusterSite implements AutoCloseable {
         if (!isEvent && !DAMAGE.matcher(String.valueOf(error.getMessage())).find()) { // see onArchiveError
             errors.onError(error);
         }
+    }
+
+    private void countMissedLog(final Throwable error) {
+        if (MISSED_LOG.matcher(String.valueOf(error.getMessage())).find()) {
+            missedLogCount.incrementAndGet();
+        }
+    }
+
+    /** Returns how many elections have failed since the last call, because the log has not arrived at this node. */
+    int takeMissedLogCount() {
+        return missedLogCount.getAndSet(0);
     }
 
     /** Returns a UDP channel to a node. */

@@ -3,6 +3,7 @@ package io.venation.host.internal.cluster;
 import io.aeron.archive.client.AeronArchive;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.LedgerDefinition;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /**
@@ -14,7 +15,10 @@ import java.util.stream.IntStream;
 public record ClusterStreams(int ledger) {
     public static final ClusterStreams MAIN = new ClusterStreams(0);
 
-    /** Streams below this one belong to archives. */
+    /** The stream of {@link UdpProbes}. All ledgers share it. */
+    static final int PROBE = 1;
+
+    /** The other streams below this one belong to archives. */
     private static final int FIRST_STREAM_ID = 1_000;
     /** The archive of the main ledger has Aeron's default streams, which are below this one. */
     private static final int FIRST_ARCHIVE_STREAM_ID = 100;
@@ -58,7 +62,9 @@ public record ClusterStreams(int ledger) {
 
     /** Returns whether clients send a stream. */
     static boolean isForClients(final int streamId) {
-        return streamId >= FIRST_STREAM_ID && (streamId - FIRST_STREAM_ID) % STREAM_COUNT == Stream.INGRESS.ordinal();
+        return streamId == PROBE
+                || (streamId >= FIRST_STREAM_ID
+                        && (streamId - FIRST_STREAM_ID) % STREAM_COUNT == Stream.INGRESS.ordinal());
     }
 
     /** Returns a number that differs between the clusters that a node can run at the same time. */
@@ -101,6 +107,13 @@ public record ClusterStreams(int ledger) {
     /** Returns the ports of a node for the logs of all epochs. */
     public IntStream logPorts() {
         return IntStream.range(firstLogPort(), firstLogPort() + LOG_PORT_COUNT);
+    }
+
+    /** Returns all ports that the ledger needs, as distances from the port of a node. */
+    public List<Integer> portOffsets() {
+        return IntStream.concat(IntStream.of(ClusterSite.PORT), logPorts())
+                .mapToObj(port -> port - ClusterSite.PORT)
+                .toList();
     }
 
     private int firstLogPort() {

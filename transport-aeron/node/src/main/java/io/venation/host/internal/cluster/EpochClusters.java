@@ -185,6 +185,21 @@ public final class EpochClusters implements Clusters {
         return running.containsKey(epoch);
     }
 
+    /** Returns whether all clients of this node are connected, and all its members have finished their elections. */
+    public boolean hasContact() {
+        return clients.values().stream().allMatch(ClusterClient::isConnected)
+                && needed.stream()
+                        .filter(epoch -> epoch.trust() == Epoch.Trust.MEMBERS
+                                && epoch.members().contains(self))
+                        .map(running::get)
+                        .allMatch(member -> member != null && !member.service.isElecting());
+    }
+
+    /** See {@link ClusterSite#takeMissedLogCount}. */
+    public int takeMissedLogCount() {
+        return site.takeMissedLogCount();
+    }
+
     /** Returns whether this node has lost the log of an epoch, or a part of it. */
     public boolean hasLostLog(final Epoch epoch) {
         return epoch.equals(lost) || site.isDamaged(EpochMember.directory(site, epoch));

@@ -131,6 +131,11 @@ final class LedgerService implements ClusteredService {
         thread.run(this::runWaiting);
     }
 
+    /** Returns whether the member is in an election. Any thread. */
+    boolean isElecting() {
+        return isElecting;
+    }
+
     /** Runs an action as soon as the member is in no election, instead of one that still waits. Call this method on the thread of the ledger. */
     void afterElection(final Runnable action) {
         waiting = action;

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /** Limits how long a node waits for a ledger. Its clients derive their timeouts from the same values. */
 public final class LedgerTimeouts {
@@ -22,32 +23,21 @@ public final class LedgerTimeouts {
     /**
      * Waits for a result of the ledger.
      *
+     * @param remedy returns the end of the message after a timeout.
      * @throws IOException if it fails, or does not arrive. The message is one line for the user.
      */
-    public static <T> T await(final CompletableFuture<T> result) throws IOException {
-        return await(result, "");
-    }
-
-    /** Does the same for any ledger, whose {@code HostedLedger.arguments} the message then contains. */
-    public static <T> T await(final CompletableFuture<T> result, final String arguments) throws IOException {
-        return await(result, arguments, LATE_EFFECT);
+    public static <T> T await(final CompletableFuture<T> result, final Supplier<String> remedy) throws IOException {
+        return awaitRead(result, () -> LATE_EFFECT + remedy.get());
     }
 
     /** Does the same for a request that changes nothing. */
-    public static <T> T awaitRead(final CompletableFuture<T> result, final String arguments) throws IOException {
-        return await(result, arguments, "");
-    }
-
-    private static <T> T await(final CompletableFuture<T> result, final String arguments, final String warning)
-            throws IOException {
+    public static <T> T awaitRead(final CompletableFuture<T> result, final Supplier<String> remedy) throws IOException {
         try {
             return result.get(LEDGER_MS, TimeUnit.MILLISECONDS);
         } catch (final TimeoutException e) {
             throw new IOException(
                     "the ledger does not answer, because too few of its members run, or they cannot reach each other. "
-                            + warning
-                            + "If members are lost for good: venation ledger recover"
-                            + arguments,
+                            + remedy.get(),
                     e);
         } catch (final ExecutionException e) {
             throw new IOException(e.getCause().getMessage(), e);

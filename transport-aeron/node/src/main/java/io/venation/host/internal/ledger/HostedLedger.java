@@ -15,12 +15,14 @@ import io.venation.host.internal.cluster.EpochMember;
 import io.venation.host.internal.cluster.LogCheck;
 import io.venation.host.internal.cluster.MemberFiles;
 import io.venation.host.internal.cluster.NodeChannels;
+import io.venation.host.internal.cluster.UdpProbes;
 import io.venation.host.internal.connection.LedgerTimeouts;
 import io.venation.host.internal.runtime.Founding;
 import io.venation.host.internal.runtime.KeySigner;
 import io.venation.host.internal.runtime.NodeFiles;
 import io.venation.host.internal.runtime.NodeThread;
 import io.venation.host.internal.runtime.ProtocolHost;
+import io.venation.ledger.CommitReceipt;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.EpochHistory;
 import io.venation.ledger.Ledger;
@@ -97,6 +99,9 @@ public final class HostedLedger implements Ledger, AutoCloseable {
     private final LedgerProgress progress;
     private final LedgerLoop loop;
     private final MemberReports reports;
+    private final UdpProbes probes;
+    private final UdpCheck udp;
+    private final LedgerDiagnosis diagnosis;
     private final LedgerMembers members;
     private final LedgerStates states;
     private volatile boolean isClosed;
@@ -143,7 +148,10 @@ public final class HostedLedger implements Ledger, AutoCloseable {
                 thread, clock, clusters, self, replica::node, () -> lies.all().keySet());
         frames = new LedgerFrames(
                 output, thread, replica::store, this::sources, shared.peers().counters());
-        messages = new LedgerMessages(thread, frames, plan, byzantine.consensus(), replica::node);
+        probes = new UdpProbes(site);
+        udp = new UdpCheck(self, clusters, probes, output);
+        diagnosis = new LedgerDiagnosis(self, shared.nodes(), () -> history().latest(), udp, streams, arguments);
+        messages = new LedgerMessages(thread, frames, plan, udp, byzantine.consensus(), replica::node);
 
         progress = new LedgerProgress(clock);
         loop = new LedgerLoop(replica, clusters, byzantine.consensus(), site.signal(), progress, shared);
@@ -298,6 +306,12 @@ public final class HostedLedger implements Ledger, AutoCloseable {
         plan.renew(byzantine.consensus().roundCount(replica.node().history().latest()));
         byzantine.collectEvidence();
         members.updateChanges();
+        udp.check();
+        diagnosis.warn(shared.warnings());
+    }
+
+    public LedgerDiagnosis diagnosis() {
+        return diagnosis;
     }
 
     public LedgerMembers members() {
@@ -348,8 +362,22 @@ public final class HostedLedger implements Ledger, AutoCloseable {
      * @throws IOException if the ledger does not answer.
      */
     public StateProof latest() throws IOException {
-        return states.proof(LedgerTimeouts.awaitRead(submit(new UnsafeBuffer(new byte[0]), true), arguments)
-                .receipt());
+        return states.proof(latestReceipt());
+    }
+
+    /** Returns the receipt from which {@link #latest} makes its proof. */
+    public CommitReceipt latestReceipt() throws IOException {
+        return LedgerTimeouts.awaitRead(submit(new UnsafeBuffer(new byte[0]), true), diagnosis::remedy)
+                .receipt();
+    }
+
+    /**
+     * Waits for the result of a change.
+     *
+     * @throws IOException if it fails, or does not arrive. The message is one line for the user.
+     */
+    public <T> T await(final CompletableFuture<T> result) throws IOException {
+        return LedgerTimeouts.await(result, diagnosis::remedy);
     }
 
     /** Returns the member that leads the others, or null if this node has no connection to it. */
@@ -413,6 +441,7 @@ public final class HostedLedger implements Ledger, AutoCloseable {
         clusters.endMembers();
         replica.call(() -> {
             clusters.endClients();
+            CloseHelper.quietClose(probes);
             CloseHelper.quietClose(replica.store());
             replica.thread().end(); // the next action could be for a message, and read the memory of the closed store
             return true;

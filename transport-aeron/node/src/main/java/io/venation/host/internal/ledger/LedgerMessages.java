@@ -1,11 +1,13 @@
 package io.venation.host.internal.ledger;
 
+import io.venation.codec.cluster.BooleanType;
 import io.venation.codec.cluster.FrameDecoder;
 import io.venation.codec.cluster.GetFramesDecoder;
 import io.venation.codec.cluster.LogLostDecoder;
 import io.venation.codec.cluster.MessageHeaderDecoder;
 import io.venation.codec.cluster.PrepareDecoder;
 import io.venation.codec.cluster.PresentDecoder;
+import io.venation.codec.cluster.ProbingDecoder;
 import io.venation.codec.cluster.ReceiptDecoder;
 import io.venation.codec.consensus.ProposalDecoder;
 import io.venation.codec.ledger.VoteDecoder;
@@ -40,6 +42,7 @@ public final class LedgerMessages {
 
     private final LedgerFrames frames;
     private final EpochPlan plan;
+    private final UdpCheck udp;
     private final Protocol consensus;
     private final Supplier<LedgerNode> node;
     private volatile Digest lastVoter;
@@ -50,6 +53,7 @@ public final class LedgerMessages {
      * @param thread of the ledger.
      * @param frames receives frames, and requests of frames.
      * @param plan   receives the state of the members.
+     * @param udp    receives the reports about UDP.
      * @param consensus receives the messages of members that do not trust each other.
      * @param node   returns the node, which receives all other messages. Only the thread of the ledger uses it.
      */
@@ -57,6 +61,7 @@ public final class LedgerMessages {
             final NodeThread thread,
             final LedgerFrames frames,
             final EpochPlan plan,
+            final UdpCheck udp,
             final Protocol consensus,
             final Supplier<LedgerNode> node) {
         inbox = new Inbox(thread, Inbox.LIMIT);
@@ -64,6 +69,7 @@ public final class LedgerMessages {
         wantInbox = new Inbox(thread, FRAME_REQUEST_LIMIT);
         this.frames = frames;
         this.plan = plan;
+        this.udp = udp;
         this.consensus = consensus;
         this.node = node;
     }
@@ -138,6 +144,14 @@ public final class LedgerMessages {
                 }
                 case PresentDecoder.TEMPLATE_ID -> inbox.add(from, length, () -> plan.onPresent(from));
                 case LogLostDecoder.TEMPLATE_ID -> inbox.add(from, length, () -> plan.onLogLost(from));
+                case ProbingDecoder.TEMPLATE_ID -> {
+                    final ProbingDecoder probing = new ProbingDecoder().wrapAndApplyHeader(message, 0, header);
+                    final UdpCheck.Report report = new UdpCheck.Report(
+                            probing.isSearching() == BooleanType.T,
+                            probing.isUnanswered() == BooleanType.T,
+                            probing.missesLog() == BooleanType.T);
+                    inbox.add(from, length, () -> udp.onReport(from, report));
+                }
                 default -> {
                     // of a newer version
                 }

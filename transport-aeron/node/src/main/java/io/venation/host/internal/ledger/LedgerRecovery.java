@@ -11,6 +11,7 @@ import io.venation.security.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -31,9 +32,7 @@ public final class LedgerRecovery {
     private static final String WORKS =
             "the ledger works, because enough of its members run. To replace members: venation ledger members NODE…";
 
-    private static final String SILENT =
-            "more than half of the members run, but the ledger does not answer. Wait a minute, and check their error output. If it"
-                    + " still does not answer, stop all members except this one, and repeat: venation ledger recover";
+    private static final String SILENT = "more than half of the members run, but the ledger does not answer. ";
 
     private final LocalNode node;
     private final HostedLedger ledger;
@@ -117,19 +116,21 @@ public final class LedgerRecovery {
         if (epoch.trust() == Epoch.Trust.MEMBERS // otherwise members can run, and refuse to vote
                 && hasQuorum(epoch)
                 && (epoch.members().size() > 1 || !self.equals(ledger.leader()))) {
-            throw new IOException(SILENT + ledger.arguments());
+            throw new IOException(SILENT + ledger.diagnosis().remedyOr("Wait a minute, and check their error output"));
         }
     }
 
     private boolean hasQuorum(final Epoch epoch) {
-        final int count = ledger.members().runningMembers().size();
-        return epoch.trust() == Epoch.Trust.MEMBERS
-                ? 2 * count > epoch.members().size()
-                : count >= epoch.approvalCount();
+        return LedgerDiagnosis.isQuorum(epoch, ledger.members().runningMembers().size());
     }
 
     /** Tells a user of a node that is no member what to do. */
     private String otherMember(final List<Digest> members) {
+        if (ledger.diagnosis().hasLiveQuorum()) {
+            return "only a member can recover the ledger, and the nodes of enough members are alive: "
+                    + names(members.stream().filter(node.members()::isAlive).toList(), ", ")
+                    + ". If the ledger does not answer, read their messages";
+        }
         return members.stream()
                 .filter(node.members()::isAlive)
                 .findFirst()
@@ -172,9 +173,10 @@ public final class LedgerRecovery {
         };
         await(isKept, TimeUnit.MILLISECONDS.toNanos(LedgerTimeouts.LEDGER_MS));
         if (!isKept.getAsBoolean()) {
-            throw new IOException(
-                    "the ledger is recovered, but too few of its new members run. Start them with --ledger, or repeat the command"
-                            + " with other nodes");
+            throw new IOException("the ledger is recovered, but too few of its new members run. "
+                    + Objects.requireNonNullElse(
+                            ledger.diagnosis().udpRemedy(),
+                            "Start them with --ledger, or repeat the command with other nodes"));
         }
         return plan;
     }

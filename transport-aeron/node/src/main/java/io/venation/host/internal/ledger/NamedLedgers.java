@@ -3,7 +3,6 @@ package io.venation.host.internal.ledger;
 import io.venation.codec.cluster.MessageHeaderDecoder;
 import io.venation.codec.cluster.NamedDecoder;
 import io.venation.host.internal.connection.DigestCodec;
-import io.venation.host.internal.connection.LedgerTimeouts;
 import io.venation.host.internal.runtime.KeySigner;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.Epoch;
@@ -18,6 +17,7 @@ import io.venation.security.NodeKey;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -165,7 +165,7 @@ public final class NamedLedgers implements AutoCloseable {
                 name,
                 first,
                 KeySigner.sign(key, LedgerCreation.statement(main.history().network(), name, first)));
-        final int result = LedgerTimeouts.await(main.submit(new UnsafeBuffer(creation.toBytes()), true))
+        final int result = main.await(main.submit(new UnsafeBuffer(creation.toBytes()), true))
                 .result()[0];
         final String problem = switch (result) {
             case LedgerCreation.REFUSED ->
@@ -186,8 +186,10 @@ public final class NamedLedgers implements AutoCloseable {
                 ledger.latest();
             } catch (final IOException e) {
                 throw new IOException(
-                        name
-                                + ": the ledger exists, but does not answer yet. Start its members with --ledger, and allow its UDP ports: venation ledger list",
+                        name + ": the ledger exists, but does not answer yet. "
+                                + Objects.requireNonNullElse(
+                                        ledger.diagnosis().udpRemedy(),
+                                        "Start its members with --ledger, and allow its UDP ports: venation ledger list"),
                         e);
             }
         }
@@ -215,7 +217,7 @@ public final class NamedLedgers implements AutoCloseable {
             return proof;
         }
         try {
-            LedgerTimeouts.await(ended);
+            ledger.await(ended);
         } catch (final IOException e) {
             throw new IOException(
                     "a transaction has locked the key, and the ledger that decides it does not answer. Start its members, or read an older value: omit --latest",

@@ -105,7 +105,7 @@ final class LedgerRequests {
                         output,
                         () -> AnswerSender.sendInParts(
                                 output,
-                                LedgerTimeouts.await(ledger.submit(command, true), ledger.arguments())
+                                ledger.await(ledger.submit(command, true))
                                         .receipt()
                                         .toBytes()));
             }
@@ -218,7 +218,7 @@ final class LedgerRequests {
             final Consumer<T> onResult) {
         final T value;
         try {
-            value = LedgerTimeouts.await(result, ledger.arguments());
+            value = ledger.await(result);
         } catch (final IOException e) {
             AnswerSender.fail(output, e.getMessage());
             return;
@@ -246,10 +246,13 @@ final class LedgerRequests {
         while (!isKeptBy(nodes, trust, ledger, before.number())) {
             final long waitedNs = System.nanoTime() - startNs;
             if (waitedNs > TimeUnit.MILLISECONDS.toNanos(LedgerTimeouts.MEMBERS_MS)) {
+                final String blocked = ledger.diagnosis().udpRemedy();
                 AnswerSender.fail(
                         output,
-                        "too few of the new members run with --ledger. The old ones continue until they do. To cancel this, choose"
-                                + " other members");
+                        blocked == null
+                                ? "too few of the new members run with --ledger. The old ones continue until they do. To cancel this, choose"
+                                        + " other members"
+                                : "the new members cannot begin, so the old ones continue. " + blocked);
                 return;
             }
             missingCount =

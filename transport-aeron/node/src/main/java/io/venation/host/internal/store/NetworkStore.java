@@ -12,7 +12,6 @@ import io.venation.cam.StoreMessage.State;
 import io.venation.cam.StoreNode;
 import io.venation.host.DiskUsage;
 import io.venation.host.StoreStatus;
-import io.venation.host.internal.connection.LedgerTimeouts;
 import io.venation.host.internal.connection.LocalNode;
 import io.venation.host.internal.connection.Peers;
 import io.venation.host.internal.ledger.HostedLedger;
@@ -642,15 +641,13 @@ public final class NetworkStore implements FrameHost, StoreAccess {
     @Override
     public long submit(final StoreCommand command) throws IOException {
         // with a receipt, so that a majority has confirmed the result
-        return StoreLedger.result(LedgerTimeouts.await(ledger.submit(new UnsafeBuffer(command.toBytes()), true))
+        return StoreLedger.result(ledger.await(ledger.submit(new UnsafeBuffer(command.toBytes()), true))
                 .result());
     }
 
     @Override
     public CertifiedMap ledger() throws IOException {
-        final LedgerState latest = LedgerTimeouts.awaitRead(ledger.submit(new UnsafeBuffer(new byte[0]), true), "")
-                .receipt()
-                .state();
+        final LedgerState latest = ledger.latestReceipt().state();
         return new CertifiedMap(latest, ledger.states()::frame);
     }
 

@@ -213,6 +213,7 @@ public final class LedgerMembersCommand implements Callable<Integer> {
             fields.put("trust", signers(proof).trust().name().toLowerCase(Locale.ROOT));
             fields.put("members", members);
             fields.put("changes", status.get("changes"));
+            fields.put(NodeStatusText.BLOCKED_UDP, NodeStatusText.blockedUdp(status));
             console.line(Json.of(fields));
             return;
         }
@@ -228,6 +229,8 @@ public final class LedgerMembersCommand implements Callable<Integer> {
         if (next.isEmpty() && !approve) {
             changes(status).forEach(change -> console.line("proposed members: " + describe(change, status)));
         }
+        NodeStatusText.blockedUdp(status)
+                .forEach(blocked -> console.error(blocked.get("message").toString()));
     }
 
     /** Describes a member. The network forgets a node that has been gone for a week. */

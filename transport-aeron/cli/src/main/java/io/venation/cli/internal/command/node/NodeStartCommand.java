@@ -204,10 +204,7 @@ public final class NodeStartCommand implements Callable<Integer> {
                 .address((address == null ? listen : address).text())
                 .zone(zone)
                 .invitation(join == null ? null : invitation(console))
-                .statusFormat(status -> NodeStatusText.of(
-                        status,
-                        launched.get() == null ? List.of() : launched.get().ledgerMembers(),
-                        process))
+                .statusFormat(status -> NodeStatusText.of(status, launched.get(), process))
                 .onBroadcast(broadcast -> print(printer, broadcast))
                 .onError(error -> printer.error(error instanceof IOException ? error.getMessage() : error.toString()));
         if (store) {
@@ -232,7 +229,7 @@ public final class NodeStartCommand implements Callable<Integer> {
                         VenationNode.launch(context); // can wait long, until an interruption ends the process
                 PageServer page = pageOption.open(
                         List.of(new NodeMetrics(running), process),
-                        () -> NodeStatusText.fields(new NodeMetrics(running).status(), running.ledgerMembers()),
+                        () -> NodeStatusText.fields(new NodeMetrics(running).status(), running),
                         store ? gateway(running, node.path()) : null)) {
             launched.set(running);
             Signals.defer();

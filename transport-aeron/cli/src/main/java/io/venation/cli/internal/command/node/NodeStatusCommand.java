@@ -60,6 +60,7 @@ public final class NodeStatusCommand implements Callable<Integer> {
                 console.line("node " + NodeStatusText.shorten(member.get("node").toString()) + " " + conduct);
             }
         }
+        NodeStatusText.blockedUdp(fields).forEach(blocked -> console.line("ledger: " + blocked.get("message")));
         if (fields.get("access") != null) {
             console.line("public network: " + fields.get("access"));
         }
