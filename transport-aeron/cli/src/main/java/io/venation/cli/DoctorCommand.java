@@ -1,10 +1,9 @@
 package io.venation.cli;
 
-import picocli.CommandLine.Mixin;
 import io.venation.cli.internal.command.machine.PathDoctor;
-import io.venation.cli.internal.option.NetworkOption;
 import io.venation.cli.internal.command.machine.PrivacyCheck;
 import io.venation.cli.internal.option.DefaultStore;
+import io.venation.cli.internal.option.NetworkOption;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.OsError;
 import io.venation.hashing.Kernels;
@@ -28,6 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "doctor",
         description = "List the settings of this machine that cost speed or safety, and the commands that change them."
- + " With --to, test the network path to a running server instead.",
+                + " With --to, test the network path to a running server instead.",
         exitCodeList = {
             " 0:no problem",
             " 1:a check could not run",
@@ -45,7 +45,13 @@ import picocli.CommandLine.Spec;
             " 3:warnings: Venation works, but more slowly, or other users can read its data",
             " 4:errors: commands can fail, or data is not durable"
         },
-        footer = {"", "Examples:", "  venation doctor --dir /srv/orders", "  venation doctor --script >fix.sh", "  venation doctor --to paris"})
+        footer = {
+            "",
+            "Examples:",
+            "  venation doctor --dir /srv/orders",
+            "  venation doctor --script >fix.sh",
+            "  venation doctor --to paris"
+        })
 public final class DoctorCommand implements VenationCommand {
     private static final int EXIT_WARNING = 3;
     private static final int EXIT_ERROR = 4;
@@ -69,8 +75,9 @@ public final class DoctorCommand implements VenationCommand {
     @Option(
             names = "--to",
             paramLabel = "NAME",
-            description = "Test the path to `link source`, `receive` or `store serve` at a trusted node or at HOST:PORT: TCP, keys,"
-                    + " permission, UDP in each direction, NAT, MTU, round trip and loss.")
+            description =
+                    "Test the path to `link source`, `receive` or `store serve` at a trusted node or at HOST:PORT: TCP, keys,"
+                            + " permission, UDP in each direction, NAT, MTU, round trip and loss.")
     private String server;
 
     @Mixin

@@ -1,13 +1,13 @@
 package io.venation.aeron;
 
-import java.net.InetSocketAddress;
-import java.net.InetAddress;
-import io.venation.aeron.internal.PathLayout;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import io.venation.aeron.internal.PathLayout;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,6 +1,5 @@
 package io.venation.cli;
 
-import io.venation.security.internal.TunnelEnd;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.aeron.LineExamples;
@@ -60,6 +59,7 @@ import io.venation.security.DatagramPeer;
 import io.venation.security.KeyDirectory;
 import io.venation.security.KeyNumbers;
 import io.venation.security.NodeKey;
+import io.venation.security.internal.TunnelEnd;
 import io.venation.snapshot.SnapshotWriter;
 import io.venation.store.MemoryFrameStore;
 import io.venation.tree.TreeBatch;

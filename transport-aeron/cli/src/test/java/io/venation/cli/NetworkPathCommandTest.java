@@ -85,7 +85,8 @@ final class NetworkPathCommandTest {
         gateway.mtu(mtu);
         assertRun(0, CommandRun.of("store", "put", path("file"), "--store", path("store")));
         try (Threaded serve = serve("store", "serve", "--store", path("store"), "--listen", address)) {
-            assertRun(0, client.run("snapshot", "sync", "site-a", path("copy")), "1 of 1 roots complete", pathText(mtu));
+            assertRun(
+                    0, client.run("snapshot", "sync", "site-a", path("copy")), "1 of 1 roots complete", pathText(mtu));
             serve.interrupt();
         }
     }
@@ -127,7 +128,8 @@ final class NetworkPathCommandTest {
     @Test
     void shouldRefuseOptionsThatCannotWork() {
         assertRun(2, client.run("send", path("file"), "--to", "site-a", "--tcp", "yes"), "auto, never or always");
-        assertRun(2, CommandRun.of("send", path("file"), "--to", address, "--tcp", "always"), "without keys has no TCP");
+        assertRun(
+                2, CommandRun.of("send", path("file"), "--to", address, "--tcp", "always"), "without keys has no TCP");
         assertRun(2, client.run("doctor", "--to", "site-a", "--script"), "neither --dir nor --script");
     }
 }

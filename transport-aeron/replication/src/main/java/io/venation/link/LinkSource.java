@@ -1,11 +1,11 @@
 package io.venation.link;
 
-import io.venation.security.Permission;
 import io.aeron.Publication;
 import io.venation.aeron.LineStatus;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalWatch;
 import io.venation.journal.Retention;
+import io.venation.security.Permission;
 import io.venation.session.Protocol;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
@@ -122,8 +122,10 @@ public final class LinkSource implements Agent, AutoCloseable {
                     new SessionServer.Options(
                             JournalControl.PEER_LIMIT, control().header().suite(), first.mtu()),
                     session -> new SourceSession(session, context, streams, first));
-            final List<String> names = streams.stream().map(stream -> stream.name).toList();
-            server.requires("read:STREAM", node -> names.stream().anyMatch(name -> node.allows(Permission.Kind.READ, name)));
+            final List<String> names =
+                    streams.stream().map(stream -> stream.name).toList();
+            server.requires(
+                    "read:STREAM", node -> names.stream().anyMatch(name -> node.allows(Permission.Kind.READ, name)));
         } catch (final IOException | RuntimeException e) {
             close();
             throw e;

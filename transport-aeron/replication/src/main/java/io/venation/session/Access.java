@@ -1,6 +1,5 @@
 package io.venation.session;
 
-import java.util.regex.Pattern;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.venation.codec.security.AccessReplyDecoder;
@@ -11,6 +10,7 @@ import io.venation.codec.security.MessageHeaderEncoder;
 import io.venation.frame.PrintableText;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.regex.Pattern;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

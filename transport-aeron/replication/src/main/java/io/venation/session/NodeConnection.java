@@ -49,10 +49,7 @@ final class NodeConnection implements ConnectionHandler, TunnelEnd {
     private volatile SessionException failure;
 
     private NodeConnection(
-            final DatagramKeys keys,
-            final int features,
-            final InetSocketAddress server,
-            final Server own) {
+            final DatagramKeys keys, final int features, final InetSocketAddress server, final Server own) {
         this.keys = keys;
         this.features = features;
         this.own = own;

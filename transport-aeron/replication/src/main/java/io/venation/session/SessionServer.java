@@ -1,18 +1,18 @@
 package io.venation.session;
 
-import io.venation.security.TrustedNode;
-import java.util.function.Predicate;
 import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.BlockHandler;
 import io.venation.aeron.ChannelKeys;
 import io.venation.codec.session.FailureCode;
 import io.venation.receipt.Suite;
+import io.venation.security.TrustedNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.agrona.CloseHelper;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.AgentTerminationException;

@@ -1,16 +1,16 @@
 package io.venation.transfer;
 
-import java.nio.file.Path;
-import io.venation.security.TrustedNode;
-import io.venation.security.Permission;
 import io.venation.aeron.VerifyPool;
 import io.venation.file.TemporaryFiles;
 import io.venation.receipt.Suite;
+import io.venation.security.Permission;
+import io.venation.security.TrustedNode;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.session.SessionException;
 import io.venation.session.SessionServer;
 import io.venation.store.MappedFrameStore;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
@@ -74,11 +74,15 @@ public final class ReceiveAgent implements Agent, AutoCloseable {
 
     private static boolean maySend(final TrustedNode node, final ReceiveOptions.Target target) {
         return switch (target) {
-            case final ReceiveOptions.Folder folder -> node.allows(Permission.Kind.SEND, folder.root().toString());
-            case final ReceiveOptions.Inbox inbox -> node.allows(Permission.Kind.SEND, inbox.root().toString())
-                    || node.permissions().stream()
-                            .anyMatch(permission -> permission.kind() == Permission.Kind.SEND
-                                    && Path.of(permission.object()).normalize().startsWith(inbox.root().normalize()));
+            case final ReceiveOptions.Folder folder ->
+                node.allows(Permission.Kind.SEND, folder.root().toString());
+            case final ReceiveOptions.Inbox inbox ->
+                node.allows(Permission.Kind.SEND, inbox.root().toString())
+                        || node.permissions().stream()
+                                .anyMatch(permission -> permission.kind() == Permission.Kind.SEND
+                                        && Path.of(permission.object())
+                                                .normalize()
+                                                .startsWith(inbox.root().normalize()));
             case ReceiveOptions.Store _ -> node.allows(Permission.Kind.STORE_WRITE, "");
         };
     }

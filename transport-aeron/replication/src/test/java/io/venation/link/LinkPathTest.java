@@ -1,7 +1,5 @@
 package io.venation.link;
 
-import java.io.UncheckedIOException;
-import io.venation.journal.JournalControl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -12,6 +10,7 @@ import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
 import io.venation.aeron.NatGateway;
 import io.venation.aeron.ReceiveLimits;
+import io.venation.journal.JournalControl;
 import io.venation.security.KeyDirectory;
 import io.venation.security.TrustedNode;
 import io.venation.session.NodeConnections;
@@ -23,6 +22,7 @@ import io.venation.session.SessionEndpoint;
 import io.venation.session.TcpFallback;
 import io.venation.transfer.Turns;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -145,7 +145,9 @@ final class LinkPathTest extends LinkSites {
     /** Counts the sinks that have reported all frames as durable. */
     private long copiedCount() {
         try (JournalControl control = JournalControl.open(folder.resolve("orders"))) {
-            return control.peers().stream().filter(peer -> peer.durable() == written.size()).count();
+            return control.peers().stream()
+                    .filter(peer -> peer.durable() == written.size())
+                    .count();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -262,7 +264,9 @@ final class LinkPathTest extends LinkSites {
         assertEquals("source", report.node());
         assertEquals("venation link source", report.command());
         assertNull(report.missingPermission());
-        assertEquals(List.of(1_420, 1_500), List.of(report.status().sendMtu(), report.status().receiveMtu()));
+        assertEquals(
+                List.of(1_420, 1_500),
+                List.of(report.status().sendMtu(), report.status().receiveMtu()));
         assertTrue(report.status().hasNat() && report.status().roundTripNs() > 0, report::toString);
         assertFalse(report.local().equals(report.observed()));
         assertEquals(report.sentCount(), report.returnedCount());

@@ -1,9 +1,9 @@
 package io.venation.security;
 
-import io.venation.codec.security.AccessReplyDecoder;
-import io.venation.codec.security.AccessRequestDecoder;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.venation.codec.security.AccessReplyDecoder;
+import io.venation.codec.security.AccessRequestDecoder;
 import io.venation.codec.security.DatagramsDecoder;
 import io.venation.codec.security.EndDecoder;
 import io.venation.codec.security.KeyNumbersDecoder;

@@ -1,6 +1,5 @@
 package io.venation.aeron;
 
-import io.venation.aeron.internal.NetworkPaths;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.venation.aeron.internal.NetworkPaths;
 import io.venation.security.DatagramKeys;
 import io.venation.transfer.Turns;
 import io.venation.tuning.Profile;
@@ -38,7 +38,11 @@ final class SocketPollTest {
     private final Queue<InetSocketAddress> waiting = new ArrayDeque<>();
 
     private final ReceiveGuard guard = new ReceiveGuard(
-            new ReceiveMemory(ReceiveLimits.ofProperties(), 0, clock), new DatagramKeys(), null, new NetworkPaths("", clock, () -> {}), clock);
+            new ReceiveMemory(ReceiveLimits.ofProperties(), 0, clock),
+            new DatagramKeys(),
+            null,
+            new NetworkPaths("", clock, () -> {}),
+            clock);
     private final MediaDriver.Context context = new MediaDriver.Context();
     private final SocketWait wait = new SocketWait();
     private final IdleStrategy idle =

@@ -129,8 +129,7 @@ final class PathProbes implements PathMonitor.Probes {
             final InetSocketAddress address) {
         final ByteBuffer buffer = path.socket().driver().probeBuffer();
         fields.wrap(buffer);
-        PathLayout.putProbe(
-                fields, type, flags | ownFlags(), round, token, probeMtu, sendMtu());
+        PathLayout.putProbe(fields, type, flags | ownFlags(), round, token, probeMtu, sendMtu());
         PathLayout.putAddress(fields, address);
         return buffer.limit(PathLayout.PROBE_LENGTH);
     }

@@ -38,7 +38,8 @@ final class TunnelTest {
         final AtomicInteger fullCount = new AtomicInteger();
         try {
             for (int i = 0; i < 300; i++) {
-                final byte[] datagram = new byte[random.nextInt(32, i % 3 == 0 ? 1_500 : PathLayout.DATAGRAM_LIMIT + 1)];
+                final byte[] datagram =
+                        new byte[random.nextInt(32, i % 3 == 0 ? 1_500 : PathLayout.DATAGRAM_LIMIT + 1)];
                 Turns.until(() -> tunnel.room(datagram.length) > 0, Turns.of(() -> {
                     fullCount.incrementAndGet();
                     input.poll();

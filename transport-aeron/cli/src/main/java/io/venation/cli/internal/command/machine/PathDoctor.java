@@ -40,8 +40,8 @@ public final class PathDoctor {
         final KeyDirectory keys = network.keys(address, null);
         final InetSocketAddress server = new InetSocketAddress(address.address(), address.port());
         if (keys == null && server.getAddress().isLoopbackAddress()) {
-            throw new CommandFailure(
-                    "--to=" + name + ": a server on loopback answers probes only with keys. Give --keys DIR to both ends");
+            throw new CommandFailure("--to=" + name
+                    + ": a server on loopback answers probes only with keys. Give --keys DIR to both ends");
         }
         final PathFindings explained =
                 new PathFindings(server, keys == null ? null : keys.key().id().toString());
@@ -56,7 +56,11 @@ public final class PathDoctor {
         try (EmbeddedDriver driver = EmbeddedDriver.launch();
                 NodeConnections nodes = keys == null
                         ? null
-                        : new NodeConnections(driver, keys, SystemNanoClock.INSTANCE, TcpFallback.NEVER)) { // so that both ends probe UDP
+                        : new NodeConnections(
+                                driver,
+                                keys,
+                                SystemNanoClock.INSTANCE,
+                                TcpFallback.NEVER)) { // so that both ends probe UDP
             findings.addAll(explained.of(PathCheck.run(
                     SessionContext.of(driver.aeron(), Kernels.select(), nodes),
                     SessionEndpoint.to(address.host(), address.port(), 0).of(address.node()))));

@@ -104,7 +104,8 @@ record PathFindings(InetSocketAddress server, String ownId) {
                         "UDP to the server",
                         evidence,
                         report,
-                        "Allow UDP to port " + server.getPort() + " in each firewall on the way, and in a port forwarding.",
+                        "Allow UDP to port " + server.getPort()
+                                + " in each firewall on the way, and in a port forwarding.",
                         inboundRule("udp"));
     }
 
@@ -168,8 +169,7 @@ record PathFindings(InetSocketAddress server, String ownId) {
                     null);
         }
         final String evidence = format("%,d to the server, %,d from it", status.sendMtu(), status.receiveMtu());
-        return Finding.ok(
-                "MTU", status.mtu() < ETHERNET_MTU ? evidence + ". Venation adapts its datagrams" : evidence);
+        return Finding.ok("MTU", status.mtu() < ETHERNET_MTU ? evidence + ". Venation adapts its datagrams" : evidence);
     }
 
     private static Finding loss(final PathReport report) {
