@@ -19,6 +19,8 @@ import org.agrona.DirectBuffer;
 /** The end of a session that opens it. One thread. */
 public final class ClientSession extends Session {
     private static final long CONNECT_NS = TimeUnit.MILLISECONDS.toNanos(4_500);
+    /** So many further round trips can pass until a path has fallen back to TCP. */
+    private static final int FALLBACK_ROUND_TRIPS = 6;
     /** Longer than {@link #HANDSHAKE_NS}, so that the server can report a missing stream before. */
     private static final long REPLY_NS = TimeUnit.SECONDS.toNanos(10);
 
@@ -36,6 +38,7 @@ public final class ClientSession extends Session {
     private boolean isRequested;
     private boolean hasBegun;
     private int framesSessionId;
+    private int mappingCount;
 
     /**
      * Starts to connect. {@link #doWork()} does the rest. With keys, the streams carry nothing before the peer is
@@ -105,6 +108,7 @@ public final class ClientSession extends Session {
         path = paths.connect(replies, server);
         if (path != null) {
             own(path::release);
+            mappingCount = path.mappingCount();
         }
     }
 
@@ -179,7 +183,8 @@ public final class ClientSession extends Session {
             connection.trySend(EarlyRequests.encode(writer.sessionId(), this::fill));
         }
         if (!hasPorts || !writer.isConnected()) {
-            if (isLate(CONNECT_NS)) {
+            if (isLate(CONNECT_NS
+                    + (path == null ? 0 : FALLBACK_ROUND_TRIPS * path.state().roundTripNs()))) {
                 throw unlessBlocked(new SessionException(
                         FailureCode.INTERRUPTED,
                         "no " + protocol.server() + " at " + endpoint.name() + ": start `" + protocol.command()
@@ -234,6 +239,15 @@ public final class ClientSession extends Session {
         version = reply.version();
         framesSessionId = reply.framesSessionId();
         peerSuite = frames == null ? null : suite(reply.suite());
+    }
+
+    @Override
+    void requirePath() {
+        if (connection == null && path != null && path.mappingCount() != mappingCount) {
+            throw new SessionException(
+                    FailureCode.INTERRUPTED,
+                    "a NAT has given this end another port, and only a session with keys can follow that");
+        }
     }
 
     @Override

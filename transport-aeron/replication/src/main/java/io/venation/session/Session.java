@@ -102,6 +102,9 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     /** Runs one turn of the handshake. Calls {@link #opened()} at its end. */
     abstract int connect() throws Exception;
 
+    /** Throws if the path can no longer carry this session. */
+    void requirePath() {}
+
     /** Receives the handshake message of the peer. */
     abstract void onHandshake(MessageHeaderDecoder header, DirectBuffer buffer, int offset);
 
@@ -199,6 +202,7 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
                 connection.requireNoFailure();
                 requireStillAllowed();
             }
+            requirePath();
             return state == State.OPEN ? work() : connect();
         } catch (final SessionException e) {
             end(e);

@@ -205,6 +205,9 @@ final class LinkPathTest extends LinkSites {
         startSink("sink", null);
         assertReplicatesOverUdp();
         await(path -> path.text().equals("UDP through NAT, MTU 1,300"));
+        gateway.forgetMappings();
+        Turns.until(() -> logged("continuing at") == 2, agents.toArray(Agent[]::new));
+        assertEquals(1, logged("a NAT has given this end another port"), sinkLog::toString);
     }
 
     @Test

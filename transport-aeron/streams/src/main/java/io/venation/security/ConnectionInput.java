@@ -12,6 +12,8 @@ import io.venation.security.internal.TunnelEnd;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -54,6 +56,7 @@ final class ConnectionInput {
     private final UnsafeBuffer buffer = new UnsafeBuffer(message);
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private volatile long heardNs;
+    private final CountDownLatch ended = new CountDownLatch(1);
 
     ConnectionInput(final InputStream input, final NanoClock clock) {
         this.input = new DataInputStream(input);
@@ -104,6 +107,19 @@ final class ConnectionInput {
      * @throws IOException if the connection is lost.
      */
     String readEnd(final ConnectionHandler handler) throws IOException {
+        try {
+            return readMessages(handler);
+        } finally {
+            ended.countDown();
+        }
+    }
+
+    /** Waits until {@link #readEnd} is over, or at most for a time. Any thread. Returns whether it is over. */
+    boolean awaitEnd(final long timeoutMs) throws InterruptedException {
+        return ended.await(timeoutMs, TimeUnit.MILLISECONDS);
+    }
+
+    private String readMessages(final ConnectionHandler handler) throws IOException {
         for (long count = 1; ; count++) {
             if (count % TURN_LENGTH == 0) {
                 LockSupport.parkNanos(1); // not Thread.yield(): the scheduler could choose this thread forever

@@ -69,6 +69,8 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
     /** Whether this end has sent a message since the last check. The peer then needs no heartbeat. */
     private volatile boolean hasSent;
 
+    private volatile boolean hasSentDatagrams;
+
     private long sentNs;
     private long trustedNs;
 
@@ -259,6 +261,7 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
     private void sendDatagrams(final byte[] message, final int end) throws IOException {
         final UnsafeBuffer out = new UnsafeBuffer(message);
         new DatagramsEncoder().wrapAndApplyHeader(out, Short.BYTES, new MessageHeaderEncoder());
+        hasSentDatagrams = true;
         send(out, end - TunnelEnd.Output.OFFSET);
         hasSent = true;
     }
@@ -326,6 +329,10 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
         });
         try {
             sending.join(END_MS);
+            if (hasSentDatagrams) { // the next datagram of the peer would reset a closed socket, with all that waits in
+                // it
+                input.awaitEnd(END_MS);
+            }
         } catch (final InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

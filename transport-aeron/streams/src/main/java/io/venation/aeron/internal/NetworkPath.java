@@ -69,6 +69,7 @@ public final class NetworkPath {
     private volatile boolean isBlocked;
     private volatile int mtu = MtuSearch.BASE_MTU;
     private final AtomicInteger changeCount = new AtomicInteger();
+    private volatile int mappingCount;
     private volatile PathState state = PathState.FIRST;
     private Pieces pieces;
     private boolean hasWarned;
@@ -234,6 +235,11 @@ public final class NetworkPath {
         return changeCount.get();
     }
 
+    /** Returns how often a NAT has given the client another address. */
+    public int mappingCount() {
+        return mappingCount;
+    }
+
     /** Returns up to which length frames can fill one datagram. */
     public int fullLength() {
         return usesTcp() ? TCP_DATAGRAM_LENGTH : isSupported && routes.current() != null ? datagramLimit() : 0;
@@ -294,7 +300,9 @@ public final class NetworkPath {
             LOGGER.warn(
                     "UDP to {} is blocked, so the connection continues over TCP, which is slower on long paths."
                             + " Allow UDP port {} of the server, and its answers",
-                    Configuration.sourceIdentity(tcpSource),
+                    isClient
+                            ? Configuration.sourceIdentity(route().address())
+                            : "the client at " + tcpSource.getAddress().getHostAddress(),
                     serverPort());
         }
     }
@@ -309,6 +317,9 @@ public final class NetworkPath {
     }
 
     void state(final PathState value) {
+        if (state.observed() != null && !state.observed().equals(value.observed())) {
+            mappingCount = mappingCount + 1;
+        }
         state = value;
     }
 
@@ -343,7 +354,11 @@ public final class NetworkPath {
         return datagramNumber++;
     }
 
+    /** Anybody can begin a path without keys, so it gets memory of its own only with a session. */
     Pieces pieces() {
+        if (peer == null && userCount == 0) {
+            return socket.strangerPieces();
+        }
         if (pieces == null) {
             pieces = new Pieces();
         }

@@ -41,6 +41,8 @@ public final class PathLayout {
     static final int SAMPLE = 2;
     /** Flag: the MTU of the sender can still grow. */
     static final int IS_SEARCHING = 4;
+    /** Flag: the sender is a server. Two servers without keys must not keep each other busy after one forged probe. */
+    static final int FROM_SERVER = 8;
 
     static final int NUMBER_OFFSET = 0;
     static final int INDEX_OFFSET = 5;

@@ -107,9 +107,13 @@ final class PathMonitor {
         isDue = true;
     }
 
-    /** From now on, sends probes only over TCP. */
-    void forceTcp() {
-        probesUdp = false;
+    /** Sets whether probes go over UDP. A server can restart with another setting. */
+    void probesUdp(final boolean value) {
+        if (value != probesUdp) {
+            probesUdp = value;
+            state = UdpState.UNKNOWN;
+            restart(search.limit());
+        }
     }
 
     UdpState state() {
@@ -169,8 +173,8 @@ final class PathMonitor {
         if (isAnswered) {
             return state == UdpState.BLOCKED ? RETRY_NS : search.isDone() ? CHECK_NS : QUICK_NS;
         }
-        if (state == UdpState.UNKNOWN && missCount == 0) {
-            return QUICK_NS;
+        if (state == UdpState.UNKNOWN && missCount < SLOW_MISSES) {
+            return missCount == 0 ? QUICK_NS : RETRY_NS;
         }
         return Math.max(answerNs, state == UdpState.BLOCKED || missCount >= SLOW_MISSES ? SLOW_NS : RETRY_NS);
     }
@@ -189,6 +193,9 @@ final class PathMonitor {
             search.probe(searchSender);
         }
         probes.sendUdp(round, checkMtu);
+        if (state == UdpState.UNKNOWN) { // a server without keys needs a probe before the request of a session
+            probes.sendUdp(round, SHORTEST_MTU);
+        }
     }
 
     private void repeatCheck() {
@@ -240,9 +247,10 @@ final class PathMonitor {
             return;
         }
         tcpHeardNs = nowNs;
-        if (!probesUdp || state == UdpState.BLOCKED) {
+        if (state != UdpState.WORKS) {
             roundTripNs = elapsedNs(answeredRound, nowNs);
-        } else if (!isAnswered && overTcp.prove(answeredRound, round)) {
+        }
+        if (probesUdp && state != UdpState.BLOCKED && !isAnswered && overTcp.prove(answeredRound, round)) {
             state = UdpState.BLOCKED;
             restart(search.limit()); // UDP may return on another route
         }

@@ -68,7 +68,10 @@ public final class PathOutput implements DatagramOutput, DatagramBatch.Target {
         final int limit = path.datagramLimit();
         pieceCount = length <= limit ? 1 : Math.ceilDiv(length, limit - PathLayout.PIECE_HEADER_LENGTH);
         pieceLength = pieceCount == 1 ? length : PathLayout.PIECE_HEADER_LENGTH + Math.ceilDiv(length, pieceCount);
-        final int room = udp.room(pieceLength);
+        int room = udp.room(pieceLength);
+        if (room > 0 && room < pieceCount) { // otherwise a full socket would lose the last pieces
+            room = udp.flush() ? udp.room(pieceLength) : 0;
+        }
         return room == 0 ? 0 : Math.max(1, room / pieceCount);
     }
 

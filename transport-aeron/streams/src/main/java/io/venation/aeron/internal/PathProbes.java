@@ -53,9 +53,7 @@ final class PathProbes implements PathMonitor.Probes {
     }
 
     void onTurn(final long nowNs) {
-        if (path.mustUseTcp()) {
-            monitor.forceTcp();
-        }
+        monitor.probesUdp(!path.mustUseTcp());
         followRoute();
         if (monitor.onTurn(nowNs)) {
             report(nowNs);
@@ -135,7 +133,9 @@ final class PathProbes implements PathMonitor.Probes {
     }
 
     private int ownFlags() {
-        return (path.usesTcp() ? PathLayout.USES_TCP : 0) | (monitor.isSearching() ? PathLayout.IS_SEARCHING : 0);
+        return (path.isClient() ? 0 : PathLayout.FROM_SERVER)
+                | (path.usesTcp() ? PathLayout.USES_TCP : 0)
+                | (monitor.isSearching() ? PathLayout.IS_SEARCHING : 0);
     }
 
     private int sendMtu() {

@@ -41,6 +41,7 @@ public final class PathSocket {
     private volatile boolean acceptsStrangers;
     private volatile boolean isClosed;
     private int extraLength;
+    private Pieces strangerPieces;
 
     PathSocket(
             final NetworkPaths driver,
@@ -96,6 +97,7 @@ public final class PathSocket {
         if (path == null
                 && acceptsStrangers
                 && PathLayout.type(datagram) == PathLayout.PROBE_TYPE
+                && (datagram.getByte(PathLayout.FLAGS_OFFSET) & PathLayout.FROM_SERVER) == 0
                 && paths.size() < OPEN_LIMIT) {
             path = driver.addOpen(this, source, false);
         }
@@ -132,9 +134,10 @@ public final class PathSocket {
             case PathLayout.PROBE_TYPE -> path.probes().onProbe(datagram, length, source, isTcp, driver.nanoTime());
             case PathLayout.REPLY_TYPE -> path.probes().onReply(datagram, isTcp, driver.nanoTime());
             case PathLayout.PIECE_TYPE -> {
-                final int wholeLength = path.pieces().add(datagram, length);
+                final Pieces pieces = path.pieces();
+                final int wholeLength = pieces.add(datagram, length);
                 if (wholeLength > 0) {
-                    extraLength = path.pieces().extraLength();
+                    extraLength = pieces.extraLength();
                     buffer.clear().position(wholeLength);
                     return false;
                 }
@@ -179,6 +182,14 @@ public final class PathSocket {
 
     Iterable<NetworkPath> paths() {
         return paths.values();
+    }
+
+    /** Returns the memory for the pieces of all paths without keys and sessions. The numbers of their datagrams begin at random. */
+    Pieces strangerPieces() {
+        if (strangerPieces == null) {
+            strangerPieces = new Pieces();
+        }
+        return strangerPieces;
     }
 
     NetworkPaths driver() {

@@ -168,6 +168,24 @@ final class PathMonitorTest {
     }
 
     @Test
+    void shouldProbeUdpAgainIfTcpIsNoLongerForced() {
+        final Path path = new Path(1_500, 10);
+        path.monitor.probesUdp(false);
+        path.keep(() -> path.udpBytes == 0 && path.isAnswering(true), 10_000);
+        path.monitor.probesUdp(true);
+        path.settled();
+    }
+
+    /** A client waits 4.5 s and six round trips for its stream, which needs one of them. */
+    @ParameterizedTest
+    @ValueSource(ints = {300, 800, 2_000})
+    void shouldFallBackInTimeOnALongPath(final int roundTripMs) {
+        final Path path = new Path(0, roundTripMs);
+        path.reach(() -> path.monitor.state() == UdpState.BLOCKED, 1_000 + 5L * roundTripMs);
+        assertEquals(roundTripMs * NS_PER_MS, path.monitor.roundTripNs());
+    }
+
+    @Test
     void shouldKeepUdpWithoutAnswersOverTcp() {
         final Path path = new Path(0, 10);
         path.hasTcp = false;
