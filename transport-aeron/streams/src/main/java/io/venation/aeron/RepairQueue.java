@@ -10,6 +10,7 @@ final class RepairQueue {
     private final long[] positions = new long[LIMIT];
     private final int[] lengths = new int[LIMIT];
     private final LongHashSet queued = new LongHashSet();
+    private final LongHashSet ends = new LongHashSet();
     private int first;
     private int count;
 
@@ -17,9 +18,13 @@ final class RepairQueue {
         return count == 0;
     }
 
-    /** Adds a range, unless one with the same position is queued. */
+    /**
+     * Adds a range, unless one with the same position or the same end is queued. While a long gap is repaired, the receiver requests its
+     * rest again and again. Each of these requests would send that rest once more.
+     */
     void add(final long position, final int length) {
-        if (count < LIMIT && length > 0 && queued.add(position)) {
+        if (count < LIMIT && length > 0 && !ends.contains(position + length) && queued.add(position)) {
+            ends.add(position + length);
             final int index = first + count++ & LIMIT - 1;
             positions[index] = position;
             lengths[index] = length;
@@ -45,6 +50,7 @@ final class RepairQueue {
             lengths[first] -= length;
             queued.add(position + length);
         } else {
+            ends.remove(position + lengths[first]);
             first = first + 1 & LIMIT - 1;
             count--;
         }

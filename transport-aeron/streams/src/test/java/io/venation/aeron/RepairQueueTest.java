@@ -43,4 +43,20 @@ final class RepairQueueTest {
         }
         assertTrue(queue.isEmpty());
     }
+
+    @Test
+    void shouldRepairALongGapOnceWhileItsRestIsRequestedAgain() {
+        final RepairQueue gaps = new RepairQueue();
+        final int length = 1_000 * 1_440;
+        gaps.add(0, length);
+        int sentCount = 0;
+        for (; !gaps.isEmpty(); sentCount++) {
+            final long arrived = Math.max(0, gaps.position() - 10 * 1_440);
+            gaps.add(arrived, sentCount < 1_000 ? (int) (length - arrived) : 0);
+            gaps.remove(1_440);
+        }
+        assertEquals(1_000, sentCount);
+        gaps.add(length - 1_440, 1_440);
+        assertEquals(length - 1_440, gaps.position(), "a lost repair is sent again");
+    }
 }
