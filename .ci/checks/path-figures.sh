@@ -61,10 +61,10 @@ measure_pauses() {
     local name message open=("$nat" "$no_icmp")
     message=$(head -c 15000 /dev/urandom | base64 -w 0)
     mkfifo "$work/messages" "$work/reader.log"
-    echo | at 1 link write orders --lines 2>/dev/null
+    echo | at 1 link write orders --lines >/dev/null 2>&1
     start source 1 link source orders --page 0 --listen "$ipv4:$port"
     command_at 1
-    while echo "$message"; do sleep 0.02; done | "${line[@]}" link write orders --lines 2>/dev/null &
+    while echo "$message"; do sleep 0.02; done | "${line[@]}" link write orders --lines >/dev/null 2>&1 &
     running[writer]=$!
     stdbuf -oL cut -c 1 <"$work/reader.log" | while read -r _; do echo "$EPOCHREALTIME"; done >"$work/arrivals" &
     for _ in $(seq "$rounds"); do

@@ -245,8 +245,7 @@ public final class ClientSession extends Session {
     void requirePath() {
         if (connection == null && path != null && path.mappingCount() != mappingCount) {
             throw new SessionException(
-                    FailureCode.INTERRUPTED,
-                    "a NAT has given this end another port, and only a session with keys can follow that");
+                    FailureCode.INTERRUPTED, peer() + " cannot follow a new NAT mapping without keys");
         }
     }
 

@@ -207,7 +207,7 @@ final class LinkPathTest extends LinkSites {
         await(path -> path.text().equals("UDP through NAT, MTU 1,300"));
         gateway.forgetMappings();
         Turns.until(() -> logged("continuing at") == 2, agents.toArray(Agent[]::new));
-        assertEquals(1, logged("a NAT has given this end another port"), sinkLog::toString);
+        assertEquals(1, logged("cannot follow a new NAT mapping"), sinkLog::toString);
     }
 
     @Test

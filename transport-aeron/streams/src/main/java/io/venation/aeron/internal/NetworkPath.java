@@ -69,7 +69,7 @@ public final class NetworkPath {
     private volatile boolean isBlocked;
     private volatile int mtu = MtuSearch.BASE_MTU;
     private final AtomicInteger changeCount = new AtomicInteger();
-    private volatile int mappingCount;
+    private final AtomicInteger mappingCount = new AtomicInteger();
     private volatile PathState state = PathState.FIRST;
     private Pieces pieces;
     private boolean hasWarned;
@@ -237,7 +237,7 @@ public final class NetworkPath {
 
     /** Returns how often a NAT has given the client another address. */
     public int mappingCount() {
-        return mappingCount;
+        return mappingCount.get();
     }
 
     /** Returns up to which length frames can fill one datagram. */
@@ -318,7 +318,7 @@ public final class NetworkPath {
 
     void state(final PathState value) {
         if (state.observed() != null && !state.observed().equals(value.observed())) {
-            mappingCount = mappingCount + 1;
+            mappingCount.incrementAndGet();
         }
         state = value;
     }
