@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  venation doctor --dir /srv/orders",
             "  venation doctor --script >fix.sh",
-            "  venation doctor --to paris"
+            "  venation doctor --to 10.0.0.1:40914"
         })
 public final class DoctorCommand implements VenationCommand {
     private static final int EXIT_WARNING = 3;

@@ -44,7 +44,7 @@ final class PartsTest {
             new Part("connection", "NodeClient"),
             new Part("cluster"),
             new Part("byzantine", "internal/Equivocation"),
-            new Part("ledger", "ClusterLedger", "Transactions", "PlannedChange"),
+            new Part("ledger", "ClusterLedger", "Transactions", "PlannedChange", "BlockedPorts"),
             new Part("store", "DistributedCAM", "NetworkCheck", "StoreStatus", "DiskUsage"),
             new Part("guest"),
             new Part("request"),

@@ -30,6 +30,7 @@ final class FrameDelivery {
     private long lineBytes;
     private int lossBeats;
     private boolean isCrawling;
+    private boolean hasQueue;
 
     FrameDelivery(final CountersReader counters, final Publication publication) {
         this.counters = counters;
@@ -50,7 +51,7 @@ final class FrameDelivery {
         final long position = counters.getCounterValue(positionId);
         final long requests = counters.getCounterValue(requestsId);
         final long newBytes = position - sentPosition;
-        final boolean hasQueue = position < offeredPosition;
+        hasQueue = position < offeredPosition;
         // On a measured line, the pacer repairs the losses, and Aeron does not count the requests.
         final boolean repeats =
                 line == null ? requests != requestCount : line.sentBytes() - lineBytes > OVERHEAD_FACTOR * newBytes;
@@ -60,6 +61,11 @@ final class FrameDelivery {
         sentPosition = position;
         requestCount = requests;
         lineBytes = line == null ? 0 : line.sentBytes();
+    }
+
+    /** Returns whether frames of the beat before the last one still waited in the driver. */
+    boolean hasQueue() {
+        return hasQueue;
     }
 
     /** Returns whether the driver mostly repeats data, or cannot send. */

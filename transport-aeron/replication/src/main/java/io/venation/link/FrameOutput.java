@@ -50,8 +50,7 @@ final class FrameOutput implements AutoCloseable {
         this.totals = totals;
         prefixLength = isWhole ? 0 : FramePrefix.LENGTH;
         publication = session.framePublication();
-        // Full fragments leave in few system calls. But the pacer's least burst has no room for one that exceeds a
-        // frame.
+        // Full fragments leave in few system calls. If one has room for a whole frame, each frame is a message.
         final int fragmentLength = publication.maxPayloadLength();
         messageLength = isWhole || fragmentLength > SealedFrameLayout.LENGTH
                 ? SealedFrameLayout.LENGTH

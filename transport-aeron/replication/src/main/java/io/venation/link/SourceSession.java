@@ -175,7 +175,7 @@ final class SourceSession extends LinkSession<SourceLane> {
      */
     StallCause suspect(final boolean hasSent) {
         if (hasAdvanced) {
-            return hasSent ? StallCause.SINK_DISK : null;
+            return hasSent && !delivery.hasQueue() ? StallCause.SINK_DISK : null;
         }
         if (pathWatch.fault() != null) {
             return pathWatch.fault();

@@ -348,7 +348,7 @@ public final class SecureClient implements AutoCloseable {
         }
     }
 
-    /** Ends the connection. The listener then removes the keys of this process. Waits up to a second for a slow listener. */
+    /** Ends the connection. The listener then removes the keys of this process. Waits up to two seconds for a slow listener. */
     @Override
     public void close() {
         isClosed = true;

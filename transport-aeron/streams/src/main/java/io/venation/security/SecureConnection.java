@@ -313,7 +313,7 @@ final class SecureConnection implements ConnectionKeys, MessageOutput {
         end("no longer trusts this node. On that machine: venation keys trust NAME " + peer.id());
     }
 
-    /** Ends the connection, and tells the peer why. Waits up to a second for a slow peer. */
+    /** Ends the connection, and tells the peer why. Waits up to two seconds for a slow peer. */
     void end(final String reason) {
         final UnsafeBuffer out = new UnsafeBuffer(new byte[ConnectionInput.MESSAGE_LIMIT]);
         final byte[] text = reason.getBytes(UTF_8);

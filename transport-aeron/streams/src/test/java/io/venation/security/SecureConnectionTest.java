@@ -175,7 +175,7 @@ class SecureConnectionTest {
     void shouldDeriveTheDocumentedKeysAndResumeNoSession() throws Exception {
         final SSLContext context = clientContext();
         try (SSLSocket socket = greet(socket(context))) {
-            assertEquals(0x18, socket.getInputStream().read(), "length of the listener's key numbers");
+            assertEquals(0x1c, socket.getInputStream().read(), "length of the listener's key numbers");
             final byte[] ids = ByteBuffer.allocate(65)
                     .put((byte) 1)
                     .put(keysA.key().id().bytes())

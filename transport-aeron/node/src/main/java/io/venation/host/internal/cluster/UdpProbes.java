@@ -6,7 +6,9 @@ import io.aeron.exceptions.RegistrationException;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Tests the UDP paths to other nodes with streams that carry no messages. Such a stream connects when a datagram has reached the first
@@ -20,6 +22,9 @@ public final class UdpProbes implements AutoCloseable {
     private final ClusterSite site;
     /** By node: the registration of the publication. */
     private final Map<Digest, Long> publications = new HashMap<>();
+
+    /** The nodes whose publications exist. */
+    private final Set<Digest> opened = new HashSet<>();
 
     private long subscription = Aeron.NULL_VALUE;
 
@@ -47,6 +52,9 @@ public final class UdpProbes implements AutoCloseable {
                 _ -> site.aeron().asyncAddPublication(channel(NodeId.of(node).name()), ClusterStreams.PROBE));
         try {
             final Publication publication = site.aeron().getPublication(id);
+            if (publication != null) {
+                opened.add(node);
+            }
             return publication != null && publication.isConnected();
         } catch (final RegistrationException e) { // for example, this machine has no route to the node
             publications.remove(node);
@@ -54,8 +62,14 @@ public final class UdpProbes implements AutoCloseable {
         }
     }
 
+    /** Returns whether probes go to a node. They do not if this node's driver has refused their stream, for example for lack of memory. */
+    public boolean isProbing(final Digest node) {
+        return opened.contains(node);
+    }
+
     /** Stops probing a node. */
     public void end(final Digest node) {
+        opened.remove(node);
         final Long id = publications.remove(node);
         if (id != null) {
             site.aeron().asyncRemovePublication(id);
@@ -70,6 +84,7 @@ public final class UdpProbes implements AutoCloseable {
     public void close() {
         publications.values().forEach(site.aeron()::asyncRemovePublication);
         publications.clear();
+        opened.clear();
         if (subscription != Aeron.NULL_VALUE) {
             site.aeron().asyncRemoveSubscription(subscription);
             subscription = Aeron.NULL_VALUE;

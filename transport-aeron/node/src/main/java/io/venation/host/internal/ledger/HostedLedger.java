@@ -149,7 +149,7 @@ public final class HostedLedger implements Ledger, AutoCloseable {
         frames = new LedgerFrames(
                 output, thread, replica::store, this::sources, shared.peers().counters());
         probes = new UdpProbes(site);
-        udp = new UdpCheck(self, clusters, probes, output);
+        udp = new UdpCheck(self, clusters, () -> history().latest().trust() == Epoch.Trust.MEMBERS, probes, output);
         diagnosis = new LedgerDiagnosis(self, shared.nodes(), () -> history().latest(), udp, streams, arguments);
         messages = new LedgerMessages(thread, frames, plan, udp, byzantine.consensus(), replica::node);
 

@@ -85,7 +85,9 @@ public final class LedgerDiagnosis {
         final Epoch latest = epoch.get();
         return latest.trust() == Epoch.Trust.NOBODY // such members use only TCP
                 ? advice
-                : advice + ". These UDP ports must pass packets of 1,280 bytes: " + endpoints(latest.members());
+                : advice
+                        + ". These UDP ports must pass packets of 1,280 bytes, or 1,484 if an earlier version began the log: "
+                        + endpoints(latest.members());
     }
 
     /** Returns the UDP ports to allow, or null if none is known to be blocked. */
@@ -111,7 +113,8 @@ public final class LedgerDiagnosis {
                         ports,
                         List.copyOf(senders),
                         problem + ", although TCP works. Allow UDP to its ports " + String.join(", ", ranges(ports))
-                                + ", and the answers"));
+                                + ", and the answers"
+                                + (senders.isEmpty() ? ". If they are open, check that its /dev/shm has space" : "")));
             }
         });
         return List.copyOf(all);

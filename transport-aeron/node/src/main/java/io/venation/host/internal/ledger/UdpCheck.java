@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 
 /**
  * Finds the nodes that TCP reaches and UDP does not.
@@ -72,6 +73,7 @@ final class UdpCheck {
 
     private final Digest self;
     private final EpochClusters clusters;
+    private final BooleanSupplier usesUdp;
     private final UdpProbes probes;
     private final BiConsumer<Digest, byte[]> output;
     private final Map<Digest, Peer> peers = new HashMap<>();
@@ -88,18 +90,24 @@ final class UdpCheck {
     /** See {@link #blocked}. */
     private volatile SortedMap<Digest, Set<Digest>> blocked = Collections.emptySortedMap();
 
+    /** Creates the check of a ledger. While it does not use UDP, reports of other nodes have no effect. */
     UdpCheck(
             final Digest self,
             final EpochClusters clusters,
+            final BooleanSupplier usesUdp,
             final UdpProbes probes,
             final BiConsumer<Digest, byte[]> output) {
         this.self = self;
         this.clusters = clusters;
+        this.usesUdp = usesUdp;
         this.probes = probes;
         this.output = output;
     }
 
     void onReport(final Digest from, final Report report) {
+        if (!usesUdp.getAsBoolean()) {
+            return;
+        }
         if (peers.containsKey(from)
                 || peers.size() < CLIENT_LIMIT
                 || clusters.others().contains(from)) {
@@ -139,7 +147,7 @@ final class UdpCheck {
             probes.end(node);
         } else if (probes.probe(node)) {
             peer.unansweredCount = 0;
-        } else if (peer.age == 0) {
+        } else if (peer.age == 0 && probes.isProbing(node)) {
             peer.unansweredCount++;
         }
         peer.age++;

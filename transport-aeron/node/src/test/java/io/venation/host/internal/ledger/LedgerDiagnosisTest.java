@@ -47,7 +47,8 @@ final class LedgerDiagnosisTest extends LedgerNodes {
                             .toList(),
                     List.of(),
                     "the log of the ledger does not reach " + path.address()
-                            + ", although TCP works. Allow UDP to its ports " + path.portRange() + ", and the answers");
+                            + ", although TCP works. Allow UDP to its ports " + path.portRange()
+                            + ", and the answers. If they are open, check that its /dev/shm has space");
             for (final VenationNode node : nodes) {
                 Polling.until(() -> node.blockedPorts().equals(List.of(expected)));
             }
@@ -72,7 +73,7 @@ final class LedgerDiagnosisTest extends LedgerNodes {
         final HostedLedger ledger = NodeParts.ledger(other);
         final LedgerRecovery recovery = new LedgerRecovery(NodeParts.local(other), ledger);
         final String remedy = ledger.diagnosis().remedy();
-        assertTrue(remedy.endsWith("1,280 bytes: " + member.address() + "-" + (port + PORT_COUNT - 1)), remedy);
+        assertTrue(remedy.endsWith("began the log: " + member.address() + "-" + (port + PORT_COUNT - 1)), remedy);
         for (final String message : List.of(
                 remedy,
                 assertThrows(IOException.class, () -> recovery.plan(List.of())).getMessage(),
