@@ -317,10 +317,21 @@ public final class LatticePlane implements AutoCloseable {
      * @throws IllegalStateException if the driver runs elsewhere, because it cannot encrypt.
      */
     public DatagramKeys keys() {
+        return driver().keys();
+    }
+
+    /**
+     * Returns the media driver of this plane, which encrypted streams and links need.
+     *
+     * @return the driver, which {@link #close()} closes.
+     * @throws IllegalStateException if the plane has connected to another driver.
+     */
+    public EmbeddedDriver driver() {
         if (driver == null) {
-            throw new IllegalStateException("an external media driver cannot encrypt channels");
+            throw new IllegalStateException(
+                    "an external media driver cannot encrypt channels. Use a plane from LatticePlane.launch");
         }
-        return driver.keys();
+        return driver;
     }
 
     /**
