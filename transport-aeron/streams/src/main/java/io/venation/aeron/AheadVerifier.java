@@ -31,8 +31,10 @@ final class AheadVerifier {
     private int first;
     private int count;
     private long peekedPosition;
+    /** The term of all runs in the ring; null if the image has no message. */
     private UnsafeBuffer peekedTerm;
-    private int peekedCount;
+
+    private int peekedOffset;
 
     AheadVerifier(final Image image, final Supplier<FrameVerifier> verifiers, final VerifyPool pool) {
         this.image = image;
@@ -49,41 +51,34 @@ final class AheadVerifier {
      * @return the sequence of the first frame of the next call.
      */
     long submit(final long nextSequence, final boolean isNumbered, final boolean onLink) {
-        final long position = image.position();
-        final int termBits = Integer.numberOfTrailingZeros(image.termBufferLength());
         if (count == 0) {
-            peekedPosition = position;
+            peekedTerm = null;
+            image.controlledPoll(onPeek, 1);
+            peekedPosition = image.position();
         }
         long sequence = nextSequence;
-        while (count < runs.length && peekedPosition >>> termBits == position >>> termBits) {
-            peekedCount = 0;
-            image.controlledPeek(peekedPosition, onPeek, peekedPosition + (long) FRAMES_PER_RUN * STRIDE);
+        while (count < runs.length && peekedTerm != null) {
+            final int peekedCount = FrameRun.countFrames(peekedTerm, peekedOffset, FRAMES_PER_RUN);
             if (peekedCount == 0) {
                 break;
             }
             final FrameRun next = runs[(first + count) % runs.length];
-            final int headerOffset = (int) peekedPosition & image.termBufferLength() - 1;
-            next.begin(peekedTerm, headerOffset, peekedCount, peekedPosition + STRIDE);
+            next.begin(peekedTerm, peekedOffset, peekedCount, peekedPosition + STRIDE);
             next.expect(sequence, onLink);
             sequence += isNumbered ? peekedCount : 0;
             peekedPosition += (long) peekedCount * STRIDE;
+            peekedOffset += peekedCount * STRIDE;
             count++;
             pool.submit(next);
         }
         return sequence;
     }
 
+    /** Finds the next message, and leaves it unread. */
     private Action onPeek(final DirectBuffer buffer, final int offset, final int length, final Header header) {
-        final long position = peekedPosition + (long) (peekedCount + 1) * STRIDE;
-        final UnsafeBuffer term = (UnsafeBuffer) buffer;
-        if (header.position() != position
-                || !FrameRun.isFrame(
-                        term, offset - SealedFrameLayout.HEADER_LENGTH, length + SealedFrameLayout.HEADER_LENGTH)) {
-            return Action.ABORT;
-        }
-        peekedTerm = term;
-        peekedCount++;
-        return Action.CONTINUE;
+        peekedTerm = (UnsafeBuffer) buffer;
+        peekedOffset = offset - SealedFrameLayout.HEADER_LENGTH;
+        return Action.ABORT;
     }
 
     /** Returns whether the workers have no frames. */

@@ -40,6 +40,7 @@ public final class FrameImage {
 
     private static final int STRIDE = SealedFrameLayout.STRIDE;
     private static final int HEADER_LENGTH = SealedFrameLayout.HEADER_LENGTH;
+    private static final BlockHandler DISCARD = (_, _, _, _, _) -> {};
 
     /** Tells how frames get from the term to the verifier. */
     enum Intake {
@@ -207,7 +208,7 @@ public final class FrameImage {
             final int first = run.indexOf(image.position() + STRIDE);
             final int end = first + Math.min(run.count - first, limit);
             deliverBlocks(first, end);
-            image.position(image.position() + (long) (end - first) * STRIDE);
+            advanceTo(image.position() + (long) (end - first) * STRIDE);
         } else if (image.blockPoll(onBlock, Math.min(BATCH_LIMIT, limit) * STRIDE) == 0) {
             image.poll(onMessage, 1); // takes a message above the limit of blockPoll, which would never take it
         }
@@ -273,10 +274,18 @@ public final class FrameImage {
         if (ahead.isEmpty()) { // the handler has closed the stream
             return;
         }
-        image.position(run.position + (long) (run.index - 1) * STRIDE);
+        advanceTo(run.position + (long) (run.index - 1) * STRIDE);
         if (run.isHandedOut()) {
             run = inlineRun;
             ahead.removeOldest();
+        }
+    }
+
+    /** Consumes delivered frames of the current term. */
+    private void advanceTo(final long position) {
+        final long length = position - image.position();
+        if (length > 0) {
+            image.blockPoll(DISCARD, (int) length);
         }
     }
 
@@ -368,15 +377,7 @@ public final class FrameImage {
 
     private int lookAhead(final UnsafeBuffer term, final int headerOffset) {
         final int limit = Math.min(BATCH_LIMIT, handledLimit - handledCount);
-        int count = 1;
-        int next = headerOffset + STRIDE;
-        while (count < limit
-                && next <= term.capacity() - STRIDE
-                && FrameRun.isFrame(term, next, FrameDescriptor.frameLengthVolatile(term, next))) {
-            count++;
-            next += STRIDE;
-        }
-        return count;
+        return 1 + FrameRun.countFrames(term, headerOffset + STRIDE, limit - 1);
     }
 
     private void verify(final UnsafeBuffer buffer, final int headerOffset, final int count, final long position) {
@@ -552,7 +553,7 @@ public final class FrameImage {
                     return false;
                 }
                 if (action == Action.COMMIT && assembler == null) {
-                    image.position(position(run.index - 1));
+                    advanceTo(position(run.index - 1));
                 }
             }
             return run.isHandedOut();

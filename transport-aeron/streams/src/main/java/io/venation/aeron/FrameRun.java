@@ -37,6 +37,19 @@ final class FrameRun extends KernelTask {
                         == FrameDescriptor.UNFRAGMENTED;
     }
 
+    /** Returns how many complete frames follow each other from an offset in a term, at most {@code limit}. */
+    static int countFrames(final UnsafeBuffer term, final int headerOffset, final int limit) {
+        int count = 0;
+        int next = headerOffset;
+        while (count < limit
+                && next <= term.capacity() - STRIDE
+                && isFrame(term, next, FrameDescriptor.frameLengthVolatile(term, next))) {
+            count++;
+            next += STRIDE;
+        }
+        return count;
+    }
+
     /** Starts a run over other frames, which are not verified yet. */
     void begin(final UnsafeBuffer buffer, final int headerOffset, final int count, final long position) {
         this.buffer = buffer;
