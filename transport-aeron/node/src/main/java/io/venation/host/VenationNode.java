@@ -1,5 +1,6 @@
 package io.venation.host;
 
+import io.venation.aeron.internal.AeronLibrary;
 import io.venation.cam.SnapshotNames;
 import io.venation.cam.StoreLedger;
 import io.venation.frame.JvmFlags;
@@ -252,6 +253,7 @@ public final class VenationNode implements AutoCloseable {
                             + " the dependencies of your application; io.venation:bom manages their versions",
                     e);
         }
+        AeronLibrary.requireForLedger();
         JvmFlags.requireForStore();
     }
 

@@ -33,6 +33,9 @@ public final class ChannelKeys {
     private static final String NOT_ENCRYPTED =
             ": the socket is not encrypted. Close the open streams on this address, and use the driver of this process";
 
+    static final String GROUP_REFUSAL = ": multicast and multi-destination channels cannot be encrypted."
+            + " Open one encrypted stream for each receiver, or use no keys and set isOpen to true in a closed network";
+
     private ChannelKeys() {}
 
     /**
@@ -68,8 +71,12 @@ public final class ChannelKeys {
      *     encryption, or the driver cannot encrypt.
      */
     public static Subscription addSubscription(final Aeron aeron, final String channel, final int streamId) {
+        return subscribe(aeron, channel, () -> aeron.addSubscription(channel, streamId));
+    }
+
+    static Subscription subscribe(final Aeron aeron, final String channel, final Supplier<Subscription> opener) {
         requireDirection(channel, KEYS_PARAMETER, PEER_PARAMETER, "receive");
-        final Subscription subscription = aeron.addSubscription(channel, streamId);
+        final Subscription subscription = opener.get();
         if (isLost(aeron, channel, KEYS_PARAMETER, subscription.channelStatusId())) {
             subscription.close();
             throw new IllegalStateException(channel + NOT_ENCRYPTED);
@@ -120,24 +127,49 @@ public final class ChannelKeys {
      */
     public static void requireProtected(final String channel) {
         final ChannelUri uri = ChannelUri.parse(channel);
-        if (!uri.isUdp()
-                || !uri.prefix().isEmpty() // a spy uses the memory of the driver
-                || uri.containsKey(PEER_PARAMETER)
-                || uri.containsKey(KEYS_PARAMETER)) {
+        if (hasKeys(uri) || !leavesMachine(uri)) {
             return;
+        }
+        throw new IllegalArgumentException(
+                channel
+                        + (isGroup(uri)
+                                ? GROUP_REFUSAL
+                                : ": has no keys, so other machines could read and change the stream."
+                                        + " Encrypt the channel, on a plane with its own driver, or set isOpen to true in a closed network"));
+    }
+
+    static boolean hasKeys(final ChannelUri uri) {
+        return uri.containsKey(PEER_PARAMETER) || uri.containsKey(KEYS_PARAMETER);
+    }
+
+    private static boolean isGroup(final ChannelUri uri) {
+        if (uri.containsKey(CommonContext.MDC_CONTROL_PARAM_NAME)
+                || uri.containsKey(CommonContext.MDC_CONTROL_MODE_PARAM_NAME)) {
+            return true;
+        }
+        try {
+            return InetAddress.ofLiteral(host(uri.get(CommonContext.ENDPOINT_PARAM_NAME, "")))
+                    .isMulticastAddress();
+        } catch (final IllegalArgumentException _) {
+            return false; // a name
+        }
+    }
+
+    private static String host(final String address) {
+        return address.substring(0, Math.max(0, address.lastIndexOf(':')));
+    }
+
+    /** Returns whether other machines could use a channel. */
+    static boolean leavesMachine(final ChannelUri uri) {
+        if (!uri.isUdp() || !uri.prefix().isEmpty()) { // a spy uses the memory of the driver
+            return false;
         }
         final List<String> addresses = Stream.of(
                         CommonContext.ENDPOINT_PARAM_NAME, CommonContext.MDC_CONTROL_PARAM_NAME)
                 .map(uri::get)
                 .filter(Objects::nonNull)
                 .toList();
-        if (addresses.isEmpty()
-                || !addresses.stream()
-                        .allMatch(address -> isLoopback(address.substring(0, Math.max(0, address.lastIndexOf(':')))))) {
-            throw new IllegalArgumentException(
-                    channel + ": has no keys, so other machines could read and change the stream."
-                            + " Encrypt the channel, or set isOpen to true in a closed network");
-        }
+        return addresses.isEmpty() || !addresses.stream().allMatch(address -> isLoopback(host(address)));
     }
 
     /**

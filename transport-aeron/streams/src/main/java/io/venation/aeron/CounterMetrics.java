@@ -1,7 +1,7 @@
 package io.venation.aeron;
 
 import io.aeron.Aeron;
-import io.aeron.driver.status.SystemCounterDescriptor;
+import io.aeron.AeronCounters;
 import io.venation.metrics.Metric;
 import io.venation.metrics.Metrics;
 import io.venation.metrics.Samples;
@@ -13,12 +13,12 @@ import org.agrona.concurrent.status.CountersReader;
  * plane's stream have the label {@code stream}. Those of {@link StreamTotals} have none.
  */
 public final class CounterMetrics implements Metrics.Source {
-    private static final Map<Metric, SystemCounterDescriptor> SYSTEM = Map.of(
-            Metric.UDP_SENT_BYTES_TOTAL, SystemCounterDescriptor.BYTES_SENT,
-            Metric.UDP_RECEIVED_BYTES_TOTAL, SystemCounterDescriptor.BYTES_RECEIVED,
-            Metric.REFUSED_DATAGRAMS_TOTAL, SystemCounterDescriptor.INVALID_PACKETS,
-            Metric.DRIVER_ERRORS_TOTAL, SystemCounterDescriptor.ERRORS,
-            Metric.TERM_BYTES, SystemCounterDescriptor.BYTES_CURRENTLY_MAPPED);
+    private static final Map<Metric, Integer> SYSTEM = Map.of(
+            Metric.UDP_SENT_BYTES_TOTAL, AeronCounters.SYSTEM_COUNTER_ID_BYTES_SENT,
+            Metric.UDP_RECEIVED_BYTES_TOTAL, AeronCounters.SYSTEM_COUNTER_ID_BYTES_RECEIVED,
+            Metric.REFUSED_DATAGRAMS_TOTAL, AeronCounters.SYSTEM_COUNTER_ID_INVALID_PACKETS,
+            Metric.DRIVER_ERRORS_TOTAL, AeronCounters.SYSTEM_COUNTER_ID_ERRORS,
+            Metric.TERM_BYTES, AeronCounters.SYSTEM_COUNTER_ID_BYTES_CURRENTLY_MAPPED);
 
     private final Aeron aeron;
 
@@ -37,7 +37,7 @@ public final class CounterMetrics implements Metrics.Source {
             return;
         }
         final CountersReader counters = aeron.countersReader();
-        SYSTEM.forEach((metric, counter) -> samples.add(metric, counters.getCounterValue(counter.id())));
+        SYSTEM.forEach((metric, counter) -> samples.add(metric, counters.getCounterValue(counter)));
         counters.forEach((counterId, typeId, key, label) -> {
             final String stream = label.substring(label.indexOf(": ") + 1).strip();
             final Map<String, String> labels = stream.equals(StreamTotals.NAME) ? Map.of() : Map.of("stream", stream);

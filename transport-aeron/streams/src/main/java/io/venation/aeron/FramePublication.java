@@ -52,6 +52,7 @@ public final class FramePublication implements AutoCloseable {
     private int sentCount;
     private long openedNs;
     private long nextSequence;
+    private final ChannelPolicy policy;
     private final OwnerThread owner = new OwnerThread();
 
     /**
@@ -82,7 +83,8 @@ public final class FramePublication implements AutoCloseable {
                 0,
                 SystemNanoClock.INSTANCE,
                 new PublicationCounters(totals),
-                null);
+                null,
+                new ChannelPolicy(Boolean.getBoolean(PlaneContext.OPEN_PROPERTY)));
     }
 
     FramePublication(
@@ -93,7 +95,9 @@ public final class FramePublication implements AutoCloseable {
             final long claimDeadlineNs,
             final NanoClock clock,
             final PublicationCounters counters,
-            final SealPool pool) {
+            final SealPool pool,
+            final ChannelPolicy policy) {
+        this.policy = policy;
         this.publication = publication;
         this.sealer = sealer;
         this.nextSequence = firstSequence;
@@ -404,6 +408,26 @@ public final class FramePublication implements AutoCloseable {
      */
     public long nextSequence() {
         return nextSequence;
+    }
+
+    /**
+     * Adds an address to send to, on a channel with {@code control-mode=manual}. Such a channel is not encrypted.
+     *
+     * @param destination an Aeron URI with an endpoint.
+     * @throws IllegalArgumentException if the channel has another mode, or if the address is outside loopback and {@link
+     *     PlaneContext#isOpen()} is false.
+     */
+    public void addDestination(final String destination) {
+        publication.addDestination(policy.destination(channel(), destination));
+    }
+
+    /**
+     * Removes a destination.
+     *
+     * @param destination as it was added.
+     */
+    public void removeDestination(final String destination) {
+        publication.removeDestination(destination);
     }
 
     /**

@@ -21,6 +21,7 @@ public final class FrameSubscription implements AutoCloseable {
     private final Function<Image, FrameImage> opener;
     private final VerifyPool pool;
     private final SubscriptionCounters counters;
+    private final ChannelPolicy policy;
     private final Consumer<Image> onImage = this::onImage;
     /** Closed sessions with frames that are not delivered yet. */
     private final List<FrameImage> leaving = new ArrayList<>();
@@ -50,7 +51,9 @@ public final class FrameSubscription implements AutoCloseable {
             final Subscription subscription,
             final Function<Image, FrameImage> opener,
             final VerifyPool pool,
-            final SubscriptionCounters counters) {
+            final SubscriptionCounters counters,
+            final ChannelPolicy policy) {
+        this.policy = policy;
         this.pool = pool;
         this.subscription = subscription;
         this.opener = opener;
@@ -161,6 +164,26 @@ public final class FrameSubscription implements AutoCloseable {
         });
         images = current.toArray(FrameImage[]::new);
         leaving.addAll(gone);
+    }
+
+    /**
+     * Adds an address to receive at, on a channel with {@code control-mode=manual}. Such a channel is not encrypted.
+     *
+     * @param destination an Aeron URI with an endpoint.
+     * @throws IllegalArgumentException if the channel has another mode, or if the address is outside loopback and {@link
+     *     PlaneContext#isOpen()} is false.
+     */
+    public void addDestination(final String destination) {
+        subscription.addDestination(policy.destination(channel(), destination));
+    }
+
+    /**
+     * Removes a destination.
+     *
+     * @param destination as it was added.
+     */
+    public void removeDestination(final String destination) {
+        subscription.removeDestination(destination);
     }
 
     /**

@@ -7,6 +7,8 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.driver.ThreadingMode;
+import io.aeron.exceptions.AeronException;
+import io.venation.aeron.internal.AeronLibrary;
 import io.venation.frame.JvmFlags;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.Kernels;
@@ -22,7 +24,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
@@ -30,7 +31,7 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * Opens streams of verified messages or frames. This is the entry point for applications. A plane has one Aeron client and either
- * its own media driver ({@link #launch}) or a connection to a driver in another process ({@link #connect}).
+ * its own media driver ({@link #launch}) or a connection to another driver ({@link #connect}). The client can be the application's.
  *
  * <p>Any thread may add streams. Each stream except a {@link MessagePublication} then belongs to one thread. Stop these
  * threads before {@link #close()}.
@@ -51,12 +52,15 @@ public final class LatticePlane implements AutoCloseable {
     private final List<MessagePublication> messagePublications = new CopyOnWriteArrayList<>();
     private final SendingThread sending;
     private final Metrics metrics;
+    private final ChannelPolicy policy;
+    private volatile boolean isClosed;
 
     private LatticePlane(final PlaneContext context, final EmbeddedDriver driver, final Aeron aeron) {
         this.context = context;
         this.driver = driver;
         this.aeron = aeron;
-        sending = new SendingThread("venation-messages", context.errorHandler());
+        sending = new SendingThread("venation-messages", context.errorHandler(), context.usesInvoker());
+        policy = new ChannelPolicy(context.isOpen());
         metrics = new Metrics(List.of(new CounterMetrics(aeron)));
     }
 
@@ -71,48 +75,69 @@ public final class LatticePlane implements AutoCloseable {
     }
 
     /**
-     * Starts a plane with its own media driver, in a directory that no other user can read.
+     * Starts a plane with its own media driver. In a {@linkplain PlaneContext#aeronDirectoryName() named directory}, the driver
+     * also serves other Aeron clients.
      *
      * @param context settings, which this method checks and completes. Later changes have no effect on the plane.
      * @return the plane.
-     * @throws IOException              if no directory for the driver can be created.
+     * @throws IOException              if no directory for the driver can be created, or the named one has a driver or other files.
      * @throws IllegalArgumentException if a setting is out of range.
+     * @throws IllegalStateException    if the driver needs another version of Aeron.
      */
     public static LatticePlane launch(final PlaneContext context) throws IOException {
-        if (context.aeronDirectoryName() != null) {
-            throw new IllegalArgumentException("aeronDirectoryName=" + context.aeronDirectoryName()
-                    + ": must be unset for launch. To use this directory, call connect");
+        if (context.aeron() != null) {
+            throw new IllegalArgumentException("aeron: must be unset for launch. To use this client, call connect");
         }
+        AeronLibrary.requireForDriver();
         final PlaneContext concluded = context.conclude().clone();
-        final EmbeddedDriver driver = EmbeddedDriver.launch(
-                context.threadingMode(),
-                context.profile().idle(),
-                context.errorHandler(),
-                context.receiveLimits(),
-                LineOptions.ofProperties(),
-                EmbeddedDriver.LOCAL_SILENCE_NS,
-                new DatagramKeys(),
-                null);
+        final EmbeddedDriver driver = EmbeddedDriver.launch(DriverSettings.of(concluded));
         return new LatticePlane(concluded, driver, driver.aeron());
     }
 
     /**
-     * Connects to a media driver that runs elsewhere on this machine. Such a driver, in Java or in C, neither paces nor repairs long
-     * lines, and cannot encrypt.
+     * Connects to a running media driver on this machine, through {@link PlaneContext#aeron()} or a new client. The plane then cannot
+     * encrypt. Aeron's own drivers, in Java or in C, also neither pace nor repair long lines.
      *
      * @param context settings, which this method checks and completes. Later changes have no effect on the plane.
      * @return the plane.
      * @throws IllegalArgumentException           if a setting is out of range.
+     * @throws IllegalStateException              if Aeron is older than 1.49, or the application's client is closed.
      * @throws io.aeron.exceptions.AeronException if no driver runs in the directory.
      */
     public static LatticePlane connect(final PlaneContext context) {
+        AeronLibrary.requireForClient();
         JvmFlags.require();
         final PlaneContext concluded = context.conclude().clone();
-        final Aeron.Context aeronContext = EmbeddedDriver.clientContext(context.errorHandler());
-        if (context.aeronDirectoryName() != null) {
+        if (context.aeron() != null) {
+            if (context.aeron().isClosed()) {
+                throw new IllegalStateException("aeron: the client is closed. Connect a new one");
+            }
+            return new LatticePlane(concluded, null, context.aeron());
+        }
+        final Aeron.Context aeronContext =
+                AeronClients.context(context.errorHandler()).useConductorAgentInvoker(context.usesInvoker());
+        if (context.aeronDirectoryName() != null
+                && !context.aeronDirectoryName().isEmpty()) {
             aeronContext.aeronDirectoryName(context.aeronDirectoryName());
         }
         return new LatticePlane(concluded, null, Aeron.connect(aeronContext));
+    }
+
+    /**
+     * Sends queued messages. With {@link PlaneContext#usesInvoker()}, it also runs the plane's own client and driver, and the
+     * application must call it in each duty cycle. It does not run the application's client, and polls no subscription.
+     *
+     * @return the work count for an idle strategy; 0 after {@link #close()}.
+     */
+    public int doWork() {
+        if (isClosed) {
+            return 0;
+        }
+        return sending.doWork() + (ownsClient() ? AeronClients.invoke(aeron) : 0);
+    }
+
+    private boolean ownsClient() {
+        return context.aeron() == null;
     }
 
     /**
@@ -136,7 +161,8 @@ public final class LatticePlane implements AutoCloseable {
                         context.claimDeadlineNs(),
                         context.nanoClock(),
                         counters,
-                        sealPool(publication)));
+                        sealPool(publication),
+                        policy));
         publications.removeIf(old -> old.isClosed() && isDrained(old));
         publications.add(frames);
         return frames;
@@ -154,7 +180,8 @@ public final class LatticePlane implements AutoCloseable {
         final MessagePublication messages = publish(
                 channel,
                 streamId,
-                (publication, counters) -> new MessagePublication(publication, sealer(), counters, context, sending));
+                (publication, counters) ->
+                        new MessagePublication(publication, sealer(), counters, context, sending, aeron));
         messagePublications.removeIf(old -> old.isClosed() && isDrained(old));
         messagePublications.add(messages);
         return messages;
@@ -164,7 +191,7 @@ public final class LatticePlane implements AutoCloseable {
             final String channel,
             final int streamId,
             final BiFunction<ExclusivePublication, PublicationCounters, T> opener) {
-        requireProtected(channel);
+        requireUsable(channel);
         final ExclusivePublication publication =
                 ChannelKeys.addPublication(aeron, ChannelProfile.publicationChannel(channel, context), streamId);
         try {
@@ -177,10 +204,11 @@ public final class LatticePlane implements AutoCloseable {
         }
     }
 
-    private void requireProtected(final String channel) {
-        if (!context.isOpen()) {
-            ChannelKeys.requireProtected(channel);
+    private void requireUsable(final String channel) {
+        if (isClosed) {
+            throw new AeronException("the plane is closed");
         }
+        policy.check(channel);
     }
 
     private SealPool sealPool(final ExclusivePublication publication) {
@@ -196,7 +224,8 @@ public final class LatticePlane implements AutoCloseable {
     /**
      * Opens a stream to receive from.
      *
-     * @param channel  an Aeron URI; {@link ChannelProfile#subscriptionChannel} adds the parameters that it lacks.
+     * @param channel  an Aeron URI; {@link ChannelProfile#subscriptionChannel} adds the parameters that it lacks. If the driver
+     *     has opened the endpoint already, the stream shares its socket and buffer lengths.
      * @param streamId chosen by the application.
      * @return the subscription, for one thread.
      * @throws IllegalArgumentException if other machines can send to the channel without encryption and {@link
@@ -239,16 +268,19 @@ public final class LatticePlane implements AutoCloseable {
     }
 
     private FrameSubscription subscribe(final String channel, final int streamId, final boolean hasMessages) {
-        requireProtected(channel);
+        requireUsable(channel);
+        final String complete = SharedEndpoints.join(channel, aeron.countersReader())
+                .orElseGet(() -> ChannelProfile.subscriptionChannel(channel, context));
+        // without the client's default handlers, which expect the images of the application
         final Subscription subscription =
-                ChannelKeys.addSubscription(aeron, ChannelProfile.subscriptionChannel(channel, context), streamId);
+                ChannelKeys.subscribe(aeron, complete, () -> aeron.addSubscription(complete, streamId, null, null));
         try {
             final SubscriptionCounters counters =
                     new SubscriptionCounters(aeron, "stream " + streamId + " " + subscription.channel());
             final VerifyPool pool =
                     hasMessages || context.verifyWorkers() == 0 ? null : new VerifyPool(context.verifyWorkers());
             final FrameSubscription frames = new FrameSubscription(
-                    subscription, image -> open(image, hasMessages, pool, counters), pool, counters);
+                    subscription, image -> open(image, hasMessages, pool, counters), pool, counters, policy);
             subscriptions.removeIf(FrameSubscription::isClosed);
             subscriptions.add(frames);
             return frames;
@@ -295,7 +327,7 @@ public final class LatticePlane implements AutoCloseable {
     /**
      * Returns the Aeron client of this plane.
      *
-     * @return connected until {@link #close()}.
+     * @return the application's client, or one that is connected until {@link #close()}.
      */
     public Aeron aeron() {
         return aeron;
@@ -336,13 +368,13 @@ public final class LatticePlane implements AutoCloseable {
 
     /**
      * Returns whether the plane and all its streams have ended. If an external driver stops, its planes end. A plane
-     * with an external driver also ends if its process pauses for 10 s; a driver in the same process survives that.
+     * with an external driver also ends if its process pauses for 10 s; so does one with a named directory.
      * {@link PlaneContext#errorHandler()} receives the cause. Close the plane then and create another one.
      *
      * @return true after {@link #close()}, or if Aeron has closed the client.
      */
     public boolean isClosed() {
-        return aeron.isClosed();
+        return isClosed || aeron.isClosed();
     }
 
     /**
@@ -356,7 +388,13 @@ public final class LatticePlane implements AutoCloseable {
      */
     @Override
     public synchronized void close() {
-        EmbeddedDriver.withoutInterrupt(this::closeAll);
+        if (!isClosed) {
+            try {
+                AeronClients.withoutInterrupt(this::closeAll);
+            } finally {
+                isClosed = true;
+            }
+        }
     }
 
     private void closeAll() {
@@ -374,7 +412,9 @@ public final class LatticePlane implements AutoCloseable {
         awaitDrained();
         reportUnread();
         CloseHelper.quietCloseAll(publications);
-        EmbeddedDriver.closeClient(aeron);
+        if (ownsClient()) {
+            AeronClients.close(aeron);
+        }
         CloseHelper.quietClose(driver);
     }
 
@@ -394,7 +434,7 @@ public final class LatticePlane implements AutoCloseable {
         while (!(publications.stream().allMatch(this::isDrained)
                         && messagePublications.stream().allMatch(this::isDrained))
                 && System.nanoTime() - deadlineNs < 0) {
-            LockSupport.parkNanos(DRAIN_PAUSE_NS);
+            AeronClients.await(aeron, DRAIN_PAUSE_NS);
         }
     }
 

@@ -47,6 +47,7 @@ final class LineLoad {
     /** Whether {@link #newAgentStrategy} was called. Only its agents wake the driver. */
     private volatile boolean hasAgents;
 
+    private volatile boolean hasSilentStreams;
     private volatile boolean isLight;
     private volatile boolean isBulk;
     private volatile boolean mayRest;
@@ -70,6 +71,11 @@ final class LineLoad {
         mayRest = true;
     }
 
+    /** Notes that the driver also carries an application's streams. They do not wake it, so the load is never light. */
+    void expectSilentStreams() {
+        hasSilentStreams = true;
+    }
+
     /** Returns whether {@link #update} should be called. */
     boolean isDue(final long nowNs) {
         return periodStartNs == 0 || nowNs - periodStartNs >= PERIOD_NS;
@@ -85,7 +91,10 @@ final class LineLoad {
         final double elapsedNs = (double) (nowNs - periodStartNs);
         final double rate = (totalBytes - periodStartBytes) / elapsedNs;
         isBulk = roundTripNs >= LONG_ROUND_TRIP_NS && rate >= HEAVY_RATE && rate <= HIGHEST_BULK_RATE;
-        isLight = workCount.getAndSet(0) / elapsedNs < HEAVY_WORK_RATE && rate < HEAVY_RATE && hasAgents;
+        isLight = workCount.getAndSet(0) / elapsedNs < HEAVY_WORK_RATE
+                && rate < HEAVY_RATE
+                && hasAgents
+                && !hasSilentStreams;
         isChanging &= nowNs - changeNs < PERIOD_NS;
         periodStartNs = nowNs;
         periodStartBytes = totalBytes;

@@ -1,5 +1,6 @@
 package io.venation.aeron;
 
+import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.venation.frame.SealedFrameLayout;
@@ -13,14 +14,13 @@ import io.venation.message.internal.SendingThread;
 import io.venation.message.internal.StreamEnd;
 import io.venation.seal.FrameSealer;
 import io.venation.seal.internal.ShortFrames;
-import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Sends messages on a stream, packed into sealed frames. The offering thread sends a lone message itself. A thread of the plane sends
- * the rest of a burst.
+ * the rest of a burst, or {@link LatticePlane#doWork()} does.
  *
  * <p>The negative results are those of Aeron: {@link Publication#NOT_CONNECTED} (no subscriber: try again until a deadline of your own),
  * {@link Publication#BACK_PRESSURED} (idle, then try again), {@link Publication#CLOSED} (stop) and {@link
@@ -36,6 +36,7 @@ public final class MessagePublication implements MessagePublisher, AutoCloseable
     private final PublicationCounters counters;
     private final PlaneContext context;
     private final SendingThread thread;
+    private final Aeron aeron;
     private final Outlet outlet = new Outlet();
     private final MessageSender sender;
     private volatile long closedPosition;
@@ -46,7 +47,9 @@ public final class MessagePublication implements MessagePublisher, AutoCloseable
             final FrameSealer sealer,
             final PublicationCounters counters,
             final PlaneContext context,
-            final SendingThread thread) {
+            final SendingThread thread,
+            final Aeron aeron) {
+        this.aeron = aeron;
         this.publication = publication;
         this.counters = counters;
         this.context = context;
@@ -80,6 +83,26 @@ public final class MessagePublication implements MessagePublisher, AutoCloseable
      */
     public int doWork() {
         return sender.doWork();
+    }
+
+    /**
+     * Adds an address to send to, on a channel with {@code control-mode=manual}. Such a channel is not encrypted.
+     *
+     * @param destination an Aeron URI with an endpoint.
+     * @throws IllegalArgumentException if the channel has another mode, or if the address is outside loopback and {@link
+     *     PlaneContext#isOpen()} is false.
+     */
+    public void addDestination(final String destination) {
+        publication.addDestination(new ChannelPolicy(context.isOpen()).destination(channel(), destination));
+    }
+
+    /**
+     * Removes a destination.
+     *
+     * @param destination as it was added.
+     */
+    public void removeDestination(final String destination) {
+        publication.removeDestination(destination);
     }
 
     /** Returns whether a subscriber is connected. */
@@ -155,7 +178,7 @@ public final class MessagePublication implements MessagePublisher, AutoCloseable
             } else if (System.nanoTime() - progressNs >= context.closeTimeoutNs()) {
                 return;
             } else {
-                LockSupport.parkNanos(FLUSH_PAUSE_NS);
+                AeronClients.await(aeron, FLUSH_PAUSE_NS);
             }
         }
     }

@@ -93,6 +93,26 @@ public final class MessageSubscription implements AutoCloseable {
         }
     }
 
+    /**
+     * Adds an address to receive at, on a channel with {@code control-mode=manual}. Such a channel is not encrypted.
+     *
+     * @param destination an Aeron URI with an endpoint.
+     * @throws IllegalArgumentException if the channel has another mode, or if the address is outside loopback and {@link
+     *     PlaneContext#isOpen()} is false.
+     */
+    public void addDestination(final String destination) {
+        frames.addDestination(destination);
+    }
+
+    /**
+     * Removes a destination.
+     *
+     * @param destination as it was added.
+     */
+    public void removeDestination(final String destination) {
+        frames.removeDestination(destination);
+    }
+
     /** Returns whether a publication is connected. */
     public boolean isConnected() {
         return frames.isConnected();

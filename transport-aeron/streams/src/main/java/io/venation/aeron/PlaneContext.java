@@ -1,5 +1,6 @@
 package io.venation.aeron;
 
+import io.aeron.Aeron;
 import io.aeron.driver.ThreadingMode;
 import io.venation.frame.C768Schedule;
 import io.venation.message.MessageLimits;
@@ -54,6 +55,8 @@ public sealed class PlaneContext implements Cloneable permits LatticePlane.Conte
 
     private static final int WINDOW_MINIMUM = 64 * 1024;
     private static final int WORKERS_LIMIT = 64;
+    private static final String INVOKER = "INVOKER";
+    private static final List<String> THREADING_MODES = List.of(INVOKER, "SHARED", "SHARED_NETWORK", "DEDICATED");
     private static final List<Suite> SUITES = IntStream.range(0, 256)
             .filter(Suite::isByte)
             .mapToObj(Suite::ofByte)
@@ -61,7 +64,13 @@ public sealed class PlaneContext implements Cloneable permits LatticePlane.Conte
 
     private final Profile profile;
     private String aeronDirectoryName = System.getProperty(AERON_DIRECTORY_PROPERTY);
-    private ThreadingMode threadingMode;
+    /** The name of the mode, because its type belongs to Aeron's driver. */
+    private String threadingMode;
+
+    private Aeron aeron;
+    /** Null for those of the system properties. */
+    private LineOptions lineOptions;
+
     private int mtuLength = SystemUtil.getSizeAsInt(MTU_LENGTH_PROPERTY, 0);
     private int termLength = SystemUtil.getSizeAsInt(TERM_LENGTH_PROPERTY, 0);
     private int windowLength = SystemUtil.getSizeAsInt(WINDOW_LENGTH_PROPERTY, 0);
@@ -99,9 +108,9 @@ public sealed class PlaneContext implements Cloneable permits LatticePlane.Conte
         this.profile = profile;
         threadingMode = choice(
                 THREADING_MODE_PROPERTY,
-                List.of(ThreadingMode.values()),
-                ThreadingMode::name,
-                ThreadingMode.valueOf(profile.threads().name()));
+                THREADING_MODES,
+                Function.identity(),
+                profile.threads().name());
     }
 
     /**
@@ -133,9 +142,6 @@ public sealed class PlaneContext implements Cloneable permits LatticePlane.Conte
      * @throws IllegalArgumentException if a setting is out of range, as {@code name=value: must be …}.
      */
     public PlaneContext conclude() {
-        require(
-                threadingMode != ThreadingMode.INVOKER,
-                "threadingMode=INVOKER: must be SHARED, SHARED_NETWORK or DEDICATED");
         require(
                 mtuLength == 0 || ChannelLimits.isMtu(mtuLength),
                 "mtuLength=" + mtuLength + ": must be 0 (fits the channel) or " + ChannelLimits.MTU_RULE);
@@ -184,10 +190,12 @@ public sealed class PlaneContext implements Cloneable permits LatticePlane.Conte
     }
 
     /**
-     * Returns the directory of the driver for {@link LatticePlane#connect}. {@link LatticePlane#launch} always
-     * creates a private one.
+     * Returns the directory of the media driver.
      *
-     * @return the directory, or null for Aeron's default.
+     * <p>{@link LatticePlane#launch} starts its driver there, and any Aeron client can connect to it. With null, it takes the system
+     * property {@code aeron.dir}, unless another driver runs there. Otherwise, or with an empty name, the directory is private.
+     *
+     * @return the directory, or null. For {@link LatticePlane#connect}, null or an empty name means Aeron's default.
      */
     public String aeronDirectoryName() {
         return aeronDirectoryName;
@@ -210,7 +218,7 @@ public sealed class PlaneContext implements Cloneable permits LatticePlane.Conte
      * @return the mode.
      */
     public ThreadingMode threadingMode() {
-        return threadingMode;
+        return ThreadingMode.valueOf(threadingMode);
     }
 
     /**
@@ -220,7 +228,71 @@ public sealed class PlaneContext implements Cloneable permits LatticePlane.Conte
      * @return this.
      */
     public PlaneContext threadingMode(final ThreadingMode value) {
-        threadingMode = Objects.requireNonNull(value, "threadingMode");
+        threadingMode = Objects.requireNonNull(value, "threadingMode").name();
+        return this;
+    }
+
+    /**
+     * Returns whether the application runs the plane with {@link LatticePlane#doWork()}. The plane then starts no thread for messages,
+     * for its client or for its driver. This is the threading mode {@code INVOKER}.
+     *
+     * @return false by default.
+     */
+    public boolean usesInvoker() {
+        return threadingMode.equals(INVOKER);
+    }
+
+    /**
+     * Sets {@link #usesInvoker()}.
+     *
+     * @param value true to run the plane in the application's duty cycle.
+     * @return this.
+     */
+    public PlaneContext usesInvoker(final boolean value) {
+        if (value != usesInvoker()) {
+            threadingMode = value ? INVOKER : profile.threads().name();
+        }
+        return this;
+    }
+
+    /**
+     * Returns the application's client for {@link LatticePlane#connect}. The plane does not close it. Close the plane first, because
+     * the client unmaps the buffers of all its streams.
+     *
+     * @return the client, or null if the plane opens its own.
+     */
+    public Aeron aeron() {
+        return aeron;
+    }
+
+    /**
+     * Sets {@link #aeron()}.
+     *
+     * @param value the client or null.
+     * @return this.
+     */
+    public PlaneContext aeron(final Aeron value) {
+        aeron = value;
+        return this;
+    }
+
+    /**
+     * Returns the rate limit and the parity of streams to other machines, for {@link LatticePlane#launch}.
+     *
+     * @return by default {@link LineOptions#ofProperties()}.
+     */
+    public LineOptions lineOptions() {
+        return lineOptions == null ? LineOptions.ofProperties() : lineOptions;
+    }
+
+    /**
+     * Sets {@link #lineOptions()}.
+     *
+     * @param value the options.
+     * @return this.
+     */
+    public PlaneContext lineOptions(final LineOptions value) {
+        lineOptions = Objects.requireNonNull(value, "lineOptions");
         return this;
     }
 

@@ -10,6 +10,8 @@ import org.agrona.CloseHelper;
  * and other processes read. One thread writes, the stream's. Any thread may read, also after the stream has ended.
  */
 final class StreamCounters implements AutoCloseable {
+    private static final long REPLY_PAUSE_NS = 200_000;
+
     private final AtomicLongArray values;
     /** Empty if only this process uses the counters. */
     private final Counter[] published;
@@ -42,7 +44,7 @@ final class StreamCounters implements AutoCloseable {
         try {
             for (int i = 0; i < names.length; i++) {
                 while ((published[i] = aeron.getCounter(registrationIds[i])) == null) {
-                    aeron.context().awaitingIdleStrategy().idle();
+                    AeronClients.await(aeron, REPLY_PAUSE_NS);
                 }
             }
         } catch (final RuntimeException e) {

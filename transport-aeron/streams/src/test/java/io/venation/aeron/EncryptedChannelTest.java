@@ -125,7 +125,7 @@ final class EncryptedChannelTest {
     }
 
     private EmbeddedDriver launch(final DatagramKeys keys) throws IOException {
-        final EmbeddedDriver driver = EmbeddedDriver.launch(
+        final EmbeddedDriver driver = EmbeddedDriver.launch(new DriverSettings(
                 ThreadingMode.SHARED,
                 Profile.Idle.SLEEP,
                 errors::add,
@@ -133,7 +133,8 @@ final class EncryptedChannelTest {
                 LineOptions.ofProperties(),
                 EmbeddedDriver.LOCAL_SILENCE_NS,
                 keys,
-                null);
+                null,
+                null));
         resources.add(driver);
         return driver;
     }

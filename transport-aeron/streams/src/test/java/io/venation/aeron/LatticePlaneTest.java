@@ -91,9 +91,6 @@ final class LatticePlaneTest {
     @Test
     void shouldNameTheSettingAndItsRange() {
         assertEquals(
-                "threadingMode=INVOKER: must be SHARED, SHARED_NETWORK or DEDICATED",
-                refusal(context -> context.threadingMode(ThreadingMode.INVOKER)));
-        assertEquals(
                 "mtuLength=1441: must be 0 (fits the channel) or a multiple of 32 from 256 to 65472",
                 refusal(context -> context.mtuLength(1_441)));
         assertEquals(
@@ -111,12 +108,6 @@ final class LatticePlaneTest {
         assertEquals(
                 "claimDeadlineNs=-1: must be ≥ 0 (0: no deadline)", refusal(context -> context.claimDeadlineNs(-1)));
         assertEquals("closeTimeoutNs=-2: must be ≥ 0", refusal(context -> context.closeTimeoutNs(-2)));
-        assertEquals(
-                "aeronDirectoryName=/d: must be unset for launch. To use this directory, call connect",
-                assertThrows(
-                                IllegalArgumentException.class,
-                                () -> LatticePlane.launch(new PlaneContext().aeronDirectoryName("/d")))
-                        .getMessage());
         assertEquals(
                 "suite",
                 assertThrows(NullPointerException.class, () -> new PlaneContext().suite(null))
@@ -391,7 +382,7 @@ final class LatticePlaneTest {
                 "aeron:udp?endpoint=192.0.2.1:4000",
                 "aeron:udp?endpoint=no-such-host.invalid:4000",
                 "aeron:udp?control=0.0.0.0:0|control-mode=dynamic",
-                "aeron:udp?control-mode=manual");
+                "aeron:udp?control-mode=manual|tags=7");
         try (LatticePlane plane = LatticePlane.launch()) {
             for (final String channel : channels) {
                 final String message = assertThrows(

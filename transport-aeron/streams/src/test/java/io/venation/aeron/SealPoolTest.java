@@ -76,7 +76,8 @@ final class SealPoolTest {
                 0,
                 SystemNanoClock.INSTANCE,
                 new PublicationCounters(null),
-                new SealPool(workerCount, sealers));
+                new SealPool(workerCount, sealers),
+                new ChannelPolicy(false));
         Turns.until(publication::isConnected);
     }
 

@@ -17,13 +17,20 @@ public final class SendingThread implements AutoCloseable {
 
     private final Thread thread;
     private final ErrorHandler errorHandler;
+    private final boolean isInvoked;
     private volatile MessageSender[] senders = {};
     private volatile boolean needsWaking;
     private volatile boolean isClosed;
 
     /** Prepares a daemon thread, which starts with the first sender. The handler gets the errors of outlets. */
     public SendingThread(final String name, final ErrorHandler errorHandler) {
+        this(name, errorHandler, false);
+    }
+
+    /** Prepares the thread. If {@code isInvoked} is true, it never starts, and the owner calls {@link #doWork} instead. */
+    public SendingThread(final String name, final ErrorHandler errorHandler, final boolean isInvoked) {
         this.errorHandler = errorHandler;
+        this.isInvoked = isInvoked;
         thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
     }
 
@@ -34,7 +41,7 @@ public final class SendingThread implements AutoCloseable {
         final MessageSender[] more = Arrays.copyOf(senders, senders.length + 1);
         more[more.length - 1] = sender;
         senders = more;
-        if (thread.getState() == Thread.State.NEW) {
+        if (!isInvoked && thread.getState() == Thread.State.NEW) {
             thread.start();
         }
         return sender;
@@ -70,7 +77,8 @@ public final class SendingThread implements AutoCloseable {
         }
     }
 
-    private int doWork() {
+    /** Sends one batch of each scheduled sender, and returns the number of frames. Any thread. */
+    public int doWork() {
         int work = 0;
         for (final MessageSender sender : senders) {
             try {

@@ -1,0 +1,66 @@
+package io.venation.aeron;
+
+import io.aeron.Aeron;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.CloseHelper;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.SleepingMillisIdleStrategy;
+
+/** Configures, runs and closes Aeron clients, of any driver. */
+final class AeronClients {
+    static final long SLEEP_MS = 1;
+    /** How long an ended image stays mapped. An agent can wait for the disk for that long while it uses the term buffer. */
+    static final long LINGER_NS = TimeUnit.SECONDS.toNanos(20);
+
+    /** If Aeron itself closes a client, kernels have this time to finish before the terms are unmapped. */
+    private static final long CLOSE_LINGER_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private AeronClients() {}
+
+    static Aeron.Context context(final ErrorHandler errorHandler) {
+        return new Aeron.Context()
+                .resourceLingerDurationNs(LINGER_NS)
+                .closeLingerDurationNs(CLOSE_LINGER_NS)
+                .idleStrategy(new SleepingMillisIdleStrategy(SLEEP_MS))
+                .errorHandler(errorHandler);
+    }
+
+    /** Runs a client and its driver once, each only if it has no thread. Returns the work count. */
+    static int invoke(final Aeron aeron) {
+        return invoke(aeron.context().driverAgentInvoker()) + invoke(aeron.conductorAgentInvoker());
+    }
+
+    private static int invoke(final AgentInvoker invoker) {
+        return invoker == null ? 0 : invoker.invoke();
+    }
+
+    /** Waits for progress of the driver. The caller can be the thread that otherwise runs it. */
+    static void await(final Aeron aeron, final long pauseNs) {
+        if (invoke(aeron) == 0) {
+            LockSupport.parkNanos(pauseNs);
+        }
+    }
+
+    /** Closes a client without the linger time. No kernel may read its streams any more. */
+    static void close(final Aeron aeron) {
+        aeron.context().closeLingerDurationNs(0);
+        withoutInterrupt(() -> CloseHelper.quietClose(aeron));
+    }
+
+    /**
+     * Clears the interrupt status of the thread during an action. An interrupted thread does not wait for the threads that it stops. It
+     * would unmap memory that they still use.
+     */
+    static void withoutInterrupt(final Runnable close) {
+        final boolean isInterrupted = Thread.interrupted();
+        try {
+            close.run();
+        } finally {
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}
