@@ -16,7 +16,7 @@ final class JournalOutlet implements FrameOutlet {
     private final Runnable onWritten;
     private volatile long state;
     private long retryNs;
-    private long count;
+    private volatile long count;
     private long position;
 
     JournalOutlet(final FrameJournal journal, final StreamEnd end, final MessageMarks marks, final Runnable onWritten) {

@@ -183,11 +183,29 @@ public final class LinkConsumer implements AutoCloseable {
      * @throws IOException           if the disk fails.
      */
     public void commit() throws IOException {
+        store(reached());
+    }
+
+    /**
+     * Does the same as {@link #commit()} with an earlier position, for a caller that reads ahead of its results. The reader does not move.
+     *
+     * @param next the first message or frame that must be delivered again after a crash.
+     * @throws IllegalArgumentException if {@code next} is negative or beyond the reader.
+     */
+    public void commit(final long next) throws IOException {
+        final ReadPosition reached = reached();
+        if (next < 0 || next > reached.next()) {
+            throw new IllegalArgumentException("next=" + next + ": must be 0.." + reached.next());
+        }
+        store(new ReadPosition(next, reached.generation()));
+    }
+
+    private ReadPosition reached() {
         if (readerPosition == null) {
             throw new IllegalStateException(
                     "consumer " + name + " has no open reader: call messages() or frames() first");
         }
-        store(readerPosition.get());
+        return readerPosition.get();
     }
 
     /**

@@ -224,6 +224,16 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
         return acknowledgements.current().count();
     }
 
+    /** Returns the number of the first message that would not survive the end of this process, whatever the {@link Acknowledgement} is. */
+    public long writtenCount() {
+        return outlet.count();
+    }
+
+    /** Returns whether offers return {@link ResultCode#CLOSED}, after {@link #close()} or an unexpected error. */
+    public boolean isClosed() {
+        return sender.isClosed();
+    }
+
     /** Returns the last position of the acknowledged messages, or {@link #NO_POSITION}. The caller can discard its input up to there. */
     public long acknowledgedPosition() {
         return acknowledgements.current().position();

@@ -32,7 +32,8 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  venation link read /srv/orders >orders.log",
             "  venation link read /srv/copy --from 1204118 --follow",
-            "  venation link read /srv/copy --follow --consumer billing"
+            "  venation link read /srv/copy --follow --consumer billing",
+            "  venation link read /srv/copy --follow --to-aeron aeron:ipc --stream-id 10"
         })
 public final class LinkReadCommand extends StorageCommand {
     /** A new frame ends the pause between two reads. */
@@ -62,6 +63,16 @@ public final class LinkReadCommand extends StorageCommand {
     @Mixin
     private MessageOptions messages;
 
+    @Option(
+            names = AeronOptions.TO,
+            paramLabel = "CHANNEL",
+            description =
+                    "Publish the messages to an Aeron stream instead of standard output. The command waits for a subscriber.")
+    private String channel;
+
+    @Mixin
+    private AeronOptions aeron;
+
     @Override
     protected int run() throws IOException {
         if (from != null && consumerName != null) {
@@ -72,6 +83,10 @@ public final class LinkReadCommand extends StorageCommand {
         if (messages.isChosen() && json()) {
             throw new ParameterException(spec().commandLine(), "--json, --lines and --framed: give only one of them");
         }
+        final AeronStream stream = aeron.target(channel);
+        if (stream != null) {
+            DriverConnection.requireDriver(stream);
+        }
         Signals.defer();
         try (JournalControl control = JournalControl.open(directory);
                 LinkConsumer consumer = consumerName == null ? null : LinkConsumer.open(directory, consumerName)) {
@@ -79,7 +94,11 @@ public final class LinkReadCommand extends StorageCommand {
                 console().error(directory + ": the stream is empty. Continue with the same command");
                 return VenationMain.EXIT_OK;
             }
-            read(control, consumer);
+            if (stream == null) {
+                read(control, consumer);
+            } else {
+                publish(control, consumer, stream);
+            }
         }
         return VenationMain.EXIT_OK;
     }
@@ -87,10 +106,7 @@ public final class LinkReadCommand extends StorageCommand {
     private void read(final JournalControl control, final LinkConsumer consumer) throws IOException {
         final long generation = control.generation();
         try (StreamReading reading = open(control, consumer)) {
-            if (from != null) {
-                reading.seek(from);
-            }
-            reportBeyondEnd(reading);
+            start(reading);
             try (ReadProgress progress = new ReadProgress(console(), reading, consumer, consumerName)) {
                 try {
                     copy(reading, control, progress);
@@ -102,6 +118,34 @@ public final class LinkReadCommand extends StorageCommand {
                 }
             }
         }
+    }
+
+    private void publish(final JournalControl control, final LinkConsumer consumer, final AeronStream stream)
+            throws IOException {
+        if (control.content() != StreamContent.MESSAGES) {
+            throw new CommandFailure(
+                    directory + ": contains a byte stream, not messages. Read it without " + AeronOptions.TO);
+        }
+        final LinkMessageReader reader = openMessages(consumer);
+        try (StreamReading reading = new MessageReading(this, reader, false)) {
+            start(reading);
+            final AeronPublishing publishing = new AeronPublishing(this, stream, reader, consumer, follows);
+            final int code = publishing.run();
+            if (code < 0) {
+                throw failure(reading, code);
+            }
+            if (json()) {
+                console().line(publishing.json());
+            }
+            console().error("stopped" + ReadProgress.continuation(consumerName, reading, publishing.confirmed()));
+        }
+    }
+
+    private void start(final StreamReading reading) throws IOException {
+        if (from != null) {
+            reading.seek(from);
+        }
+        reportBeyondEnd(reading);
     }
 
     /** The first writer decides between bytes and messages. Returns false if the command ends before that. */
@@ -120,11 +164,7 @@ public final class LinkReadCommand extends StorageCommand {
 
     private StreamReading open(final JournalControl control, final LinkConsumer consumer) throws IOException {
         if (control.content() == StreamContent.MESSAGES) {
-            final MessageLimits limits = messages.limits();
-            return new MessageReading(
-                    this,
-                    consumer == null ? LinkMessageReader.open(directory, limits) : consumer.messages(limits),
-                    messages.isFramed());
+            return new MessageReading(this, openMessages(consumer), messages.isFramed());
         }
         if (messages.isChosen()) {
             throw new CommandFailure(
@@ -132,6 +172,11 @@ public final class LinkReadCommand extends StorageCommand {
         }
         return new ByteReading(
                 this, consumer == null ? new LinkReader(directory, control.first(), kernels()) : consumer.frames());
+    }
+
+    private LinkMessageReader openMessages(final LinkConsumer consumer) throws IOException {
+        final MessageLimits limits = messages.limits();
+        return consumer == null ? LinkMessageReader.open(directory, limits) : consumer.messages(limits);
     }
 
     /** This is no failure: a sink can be behind the site at which the position was valid. */

@@ -34,6 +34,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  venation link write /srv/orders --keep 7d",
             "  cat batch.csv | venation link write /srv/rows --lines",
+            "  venation link write /srv/orders --from-aeron aeron:ipc --stream-id 10",
             "  cat batch.csv | venation link write /srv/orders --acknowledge replicated=1"
         })
 public final class LinkWriteCommand extends StorageCommand {
@@ -45,6 +46,16 @@ public final class LinkWriteCommand extends StorageCommand {
 
     @Mixin
     private MessageOptions messages;
+
+    @Option(
+            names = AeronOptions.FROM,
+            paramLabel = "CHANNEL",
+            description =
+                    "Write the messages of an Aeron stream instead of standard input, until interrupted. Gaps are reported.")
+    private String channel;
+
+    @Mixin
+    private AeronOptions aeron;
 
     @Option(
             names = "--positions",
@@ -87,11 +98,15 @@ public final class LinkWriteCommand extends StorageCommand {
 
     @Override
     protected int run() throws IOException {
-        final boolean hasMessages = messages.isChosen() || printsLastPosition;
+        final AeronStream stream = aeron.source(channel);
+        final boolean hasMessages = messages.isChosen() || stream != null || printsLastPosition;
         if (!hasMessages && (hasPositions || printsAcknowledged)) {
             throw new ParameterException(
                     spec().commandLine(),
                     (hasPositions ? "--positions" : "--print-acknowledged") + ": needs --lines or --framed");
+        }
+        if (stream != null) {
+            DriverConnection.requireDriver(stream);
         }
         Signals.defer();
         requireContent(hasMessages);
@@ -102,23 +117,30 @@ public final class LinkWriteCommand extends StorageCommand {
             printLastPosition();
         } else {
             try (StallReporter _ = StallReporter.start(directory, acknowledgement, console()::error)) {
-                write(hasMessages);
+                write(hasMessages, stream);
             }
         }
         return VenationMain.EXIT_OK;
     }
 
-    private void write(final boolean hasMessages) throws IOException {
+    private void write(final boolean hasMessages, final AeronStream stream) throws IOException {
         if (hasMessages) {
             try (LinkMessageWriter writer =
                     LinkMessageWriter.open(directory, acknowledgement, keep.retention(), messages.limits())) {
-                final MessageInput input =
-                        new MessageInput(console().in(), messages.isFramed(), hasPositions, writer.maxMessageLength());
-                new MessageWriting(this, directory, writer, input).run(printsAcknowledged);
+                final MessageSource source = stream == null ? pipe(writer) : new AeronSource(this, directory, stream);
+                new MessageWriting(this, directory, writer, source).run(printsAcknowledged);
             }
         } else {
             new ByteWriting(this, directory, acknowledgement).run(keep.retention());
         }
+    }
+
+    private MessageSource pipe(final LinkMessageWriter writer) throws IOException {
+        SessionFile.settle(directory, writer.recoveredCount(), new GapReporter(this));
+        return new PipeSource(
+                console(),
+                new MessageInput(console().in(), messages.isFramed(), hasPositions, writer.maxMessageLength()),
+                writer.recoveredPosition());
     }
 
     /** The writers check this too, but only after a take-over, and without the names of the options. */
@@ -130,7 +152,9 @@ public final class LinkWriteCommand extends StorageCommand {
             if (control.isContentDecided() && hasMessages != (control.content() == StreamContent.MESSAGES)) {
                 throw new CommandFailure(directory
                         + (hasMessages
-                                ? ": contains a byte stream, not messages. Write without --lines and --framed, or to a new directory"
+                                ? ": contains a byte stream, not messages. Write "
+                                        + (channel == null ? "without --lines and --framed, or " : "")
+                                        + "to a new directory"
                                 : ": contains messages, not a byte stream. Add --lines or --framed"));
             }
         } catch (final StoreException e) {

@@ -71,11 +71,15 @@ final class ReadProgress implements AutoCloseable {
     }
 
     private void report(final String event) {
-        console.error(event
-                + (consumer == null
+        console.error(event + continuation(consumerName, reading, position));
+    }
+
+    /** Returns a full stop and the sentence that tells where to continue. The name is null if the reader has none. */
+    static String continuation(final String consumerName, final StreamReading reading, final long position) {
+        return (consumerName == null
                         ? ". Continue with --from "
                         : ". Consumer " + consumerName + " continues at " + reading.unit() + " ")
-                + position);
+                + position;
     }
 
     /** A write to a full pipe cannot be interrupted, so the thread of the signal reports instead, and lets the process end. */

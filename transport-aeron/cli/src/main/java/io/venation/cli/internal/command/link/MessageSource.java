@@ -1,0 +1,21 @@
+package io.venation.cli.internal.command.link;
+
+import java.io.IOException;
+import java.util.Map;
+
+/** Supplies the messages of {@code link write}. */
+sealed interface MessageSource permits PipeSource, AeronSource {
+    /** Offers messages until they end or a signal arrives. */
+    void copyTo(MessageWriting journal) throws IOException;
+
+    /** Returns how many messages were left out because of their positions. */
+    default long skippedCount() {
+        return 0;
+    }
+
+    /** Returns the end of the command's summary, which can be empty. */
+    String remark();
+
+    /** Adds to the fields of the command's JSON result. */
+    void describe(Map<String, Object> fields);
+}

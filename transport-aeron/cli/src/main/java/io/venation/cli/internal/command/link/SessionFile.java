@@ -1,0 +1,188 @@
+package io.venation.cli.internal.command.link;
+
+import io.aeron.Image;
+import io.venation.cli.internal.text.Amount;
+import io.venation.store.StoreFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.agrona.CloseHelper;
+
+/**
+ * Stores an array of {@link SessionMark} in the directory of a journal. One write replaces a mark, so a kill cannot tear it. A loss of
+ * power can leave an old mark, which makes a reported gap too large, but hides none.
+ *
+ * <p>One thread, which has the journal's writer. Storing a mark allocates nothing.
+ */
+final class SessionFile implements AutoCloseable {
+    static final String NAME = "aeron-sessions";
+
+    /** So many publishers can join while the disk is full. */
+    private static final int RESERVED_COUNT = 256;
+
+    private final Path path;
+    private final FileChannel file;
+    private final List<SessionMark> marks = new ArrayList<>();
+    private final ByteBuffer bytes =
+            ByteBuffer.allocateDirect(SessionMark.LENGTH).order(ByteOrder.LITTLE_ENDIAN);
+    private final CRC32C checksum = new CRC32C();
+
+    private SessionFile(final Path path) throws IOException {
+        this.path = path;
+        if (!Files.exists(path)) {
+            final ByteBuffer empty = ByteBuffer.allocate(RESERVED_COUNT * SessionMark.LENGTH);
+            while (empty.hasRemaining()) {
+                empty.put(encode(new SessionMark(0)));
+            }
+            StoreFiles.PLAIN.replace(path, empty.flip());
+        }
+        file = StoreFiles.openExisting(path, true);
+    }
+
+    /** Opens or creates the file, and adjusts its marks to a journal with this many messages. */
+    static SessionFile open(final Path directory, final long messageCount, final GapReporter gaps) throws IOException {
+        final SessionFile sessions = new SessionFile(directory.resolve(NAME));
+        try {
+            sessions.recover(messageCount, gaps);
+            return sessions;
+        } catch (final IOException | RuntimeException e) {
+            CloseHelper.quietClose(sessions);
+            throw e;
+        }
+    }
+
+    /** Ends the batches of a killed bridge before another writer appends, whose messages would count as part of them. */
+    static void settle(final Path directory, final long messageCount, final GapReporter gaps) throws IOException {
+        if (Files.exists(directory.resolve(NAME))) {
+            open(directory, messageCount, gaps).close();
+        }
+    }
+
+    private void recover(final long messageCount, final GapReporter gaps) throws IOException {
+        final long slotCount = Math.max(RESERVED_COUNT, Math.ceilDiv(file.size(), SessionMark.LENGTH));
+        boolean isDamaged = false;
+        long writtenCount = 0;
+        for (int i = 0; i < slotCount; i++) {
+            final SessionMark mark = new SessionMark(i);
+            StoreFiles.read(file, bytes.clear(), (long) i * SessionMark.LENGTH);
+            if (!bytes.hasRemaining() && bytes.getInt(0) == checksum()) {
+                mark.read(bytes);
+            } else {
+                isDamaged = true;
+            }
+            writtenCount = Math.max(writtenCount, mark.journalCount);
+            marks.add(mark);
+        }
+        if (isDamaged) {
+            gaps.possibleGap(messageCount, path + " was damaged, so messages can be missing or repeat");
+        }
+        if (writtenCount > messageCount) {
+            gaps.possibleGap(
+                    messageCount,
+                    "the journal had " + Amount.messages(writtenCount) + " before a loss of power or a rewind");
+        }
+        for (final SessionMark mark : marks) {
+            mark.recover(messageCount);
+            store(mark);
+        }
+    }
+
+    /** Returns the mark of an image. A session that the journal does not know has position 0. The caller stores the mark. */
+    SessionMark join(final Image image, final AeronStream stream, final long driverStartMs) {
+        SessionMark found = null;
+        for (final SessionMark mark : marks) {
+            if (mark.state == SessionMark.FREE
+                    || mark.isJoined
+                    || mark.streamId != stream.id()
+                    || mark.sessionId != image.sessionId()
+                    || mark.initialTermId != image.initialTermId()) {
+                continue;
+            }
+            if (mark.driverStartMs == driverStartMs && mark.imageId == image.correlationId()) {
+                found = mark;
+                break;
+            }
+            // Another image at an earlier position has new messages: a channel can fix the ids of its sessions.
+            if (image.joinPosition() >= mark.position + mark.furtherCount
+                    && (found == null || mark.position > found.position)) {
+                found = mark;
+            }
+        }
+        final SessionMark mark = found == null ? allocate() : found;
+        mark.state = SessionMark.OPEN;
+        mark.streamId = stream.id();
+        mark.sessionId = image.sessionId();
+        mark.initialTermId = image.initialTermId();
+        mark.driverStartMs = driverStartMs;
+        mark.imageId = image.correlationId();
+        mark.isJoined = true;
+        return mark;
+    }
+
+    /** Takes a free slot, or else that of the session that has been over for the longest time, or else a new one. */
+    private SessionMark allocate() {
+        SessionMark oldest = null;
+        for (final SessionMark mark : marks) {
+            if (mark.state == SessionMark.FREE) {
+                return mark;
+            }
+            if (mark.state != SessionMark.OPEN
+                    && !mark.isJoined
+                    && (oldest == null || mark.batchEnd < oldest.batchEnd)) {
+                oldest = mark;
+            }
+        }
+        final SessionMark mark = new SessionMark(oldest == null ? marks.size() : oldest.slotIndex);
+        if (oldest == null) {
+            marks.add(mark);
+        } else {
+            marks.set(mark.slotIndex, mark);
+        }
+        return mark;
+    }
+
+    /** Returns the marks of the sessions that have neither an image nor a known end. */
+    List<SessionMark> absent() {
+        return marks.stream()
+                .filter(mark -> mark.state == SessionMark.OPEN && !mark.isJoined)
+                .toList();
+    }
+
+    void store(final SessionMark mark) throws IOException {
+        try {
+            StoreFiles.write(file, encode(mark), (long) mark.slotIndex * SessionMark.LENGTH);
+        } catch (final IOException e) {
+            throw new FileSystemException(path.toString(), null, e.getMessage());
+        }
+    }
+
+    /** Makes the marks durable. */
+    void force() throws IOException {
+        StoreFiles.PLAIN.force(path, file);
+    }
+
+    private ByteBuffer encode(final SessionMark mark) {
+        mark.write(bytes.clear());
+        return bytes.putInt(0, checksum()).clear();
+    }
+
+    private int checksum() {
+        checksum.reset();
+        checksum.update(bytes.clear().position(Integer.BYTES));
+        return (int) checksum.getValue();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (file) {
+            force();
+        }
+    }
+}
