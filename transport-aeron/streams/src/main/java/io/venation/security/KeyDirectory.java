@@ -18,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -61,6 +62,15 @@ public final class KeyDirectory {
     private List<Object> keyVersion;
     /** The version that {@link #password} does not open. Another attempt to decrypt it would take long, and fail too. */
     private List<Object> lockedVersion;
+
+    /**
+     * Describes a directory whose key has no password. The directory need not exist.
+     *
+     * @param path of the directory.
+     */
+    public KeyDirectory(final Path path) {
+        this(path, new char[0]);
+    }
 
     /**
      * Describes a directory, which need not exist.
@@ -352,6 +362,23 @@ public final class KeyDirectory {
             write(TRUSTED, changed.text().getBytes(UTF_8));
             return changed;
         });
+    }
+
+    /**
+     * Trusts a node, or replaces its permissions and its address.
+     *
+     * @param name        of the node in this directory.
+     * @param id          of its key.
+     * @param address     {@code HOST:PORT} at which it listens; empty if unknown.
+     * @param permissions printed forms, see {@link Permission}.
+     * @throws IllegalArgumentException if an argument is invalid, another node has this name, or this node has another name.
+     * @throws IOException              if the list cannot be read or written.
+     */
+    public void trust(final String name, final NodeId id, final String address, final String... permissions)
+            throws IOException {
+        final TrustedNode node = new TrustedNode(
+                name, id, Arrays.stream(permissions).map(Permission::parse).toList(), address);
+        changeTrusted(nodes -> nodes.with(node));
     }
 
     /** A change of one file. */

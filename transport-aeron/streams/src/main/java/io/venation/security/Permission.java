@@ -5,10 +5,11 @@ import java.util.regex.Pattern;
 
 /**
  * Allows a node one kind of request. The printed form is {@code send:DIR}, {@code read:STREAM}, {@code store-read},
- * {@code store-write}, {@code member} or {@code operate}.
+ * {@code store-write}, {@code member}, {@code operate} or {@code publish:ID}.
  *
  * @param kind   of the request.
- * @param object a directory for {@link Kind#SEND}, the name of a stream for {@link Kind#READ}, otherwise empty.
+ * @param object a directory for {@link Kind#SEND}, the name of a stream for {@link Kind#READ}, a stream id for {@link
+ *               Kind#PUBLISH}, otherwise empty.
  */
 public record Permission(Kind kind, String object) {
     /** Kinds of requests. */
@@ -24,7 +25,9 @@ public record Permission(Kind kind, String object) {
         /** Take part in the network as a node. */
         MEMBER("member"),
         /** Control a node of a network. */
-        OPERATE("operate");
+        OPERATE("operate"),
+        /** Send on an encrypted stream of an application. */
+        PUBLISH("publish");
 
         private final String text;
 
@@ -38,7 +41,7 @@ public record Permission(Kind kind, String object) {
         }
 
         private boolean hasObject() {
-            return this == SEND || this == READ;
+            return this == SEND || this == READ || this == PUBLISH;
         }
     }
 
@@ -50,13 +53,24 @@ public record Permission(Kind kind, String object) {
 
     /** Checks the object. */
     public Permission {
-        if (kind.hasObject() != OBJECT.matcher(object).matches() || kind == Kind.SEND && !object.startsWith("/")) {
+        if (kind.hasObject() != OBJECT.matcher(object).matches()
+                || kind == Kind.SEND && !object.startsWith("/")
+                || (kind == Kind.PUBLISH && !isStreamId(object))) {
             throw new IllegalArgumentException(kind.text(object) + ": "
                     + switch (kind) {
                         case SEND -> "must be send: and an absolute path without spaces and commas";
                         case READ -> "must be read: and the name of a stream without spaces and commas";
+                        case PUBLISH -> "must be publish: and a stream id, for example publish:10";
                         default -> "must be " + kind.text;
                     });
+        }
+    }
+
+    private static boolean isStreamId(final String text) {
+        try {
+            return Integer.toString(Integer.parseInt(text)).equals(text);
+        } catch (final NumberFormatException _) {
+            return false;
         }
     }
 
@@ -76,7 +90,8 @@ public record Permission(Kind kind, String object) {
             }
         }
         throw new IllegalArgumentException(text
-                + ": must be send:DIR, read:STREAM, store-read, store-write, member or operate, separated by commas");
+                + ": must be send:DIR, read:STREAM, store-read, store-write, member or operate, separated by commas."
+                + " An encrypted stream needs publish:ID");
     }
 
     /** Returns whether this permission allows a request. */

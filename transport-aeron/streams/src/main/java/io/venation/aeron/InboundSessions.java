@@ -1,0 +1,235 @@
+package io.venation.aeron;
+
+import io.aeron.Image;
+import io.venation.security.DatagramPeer;
+import io.venation.security.KeyDirectory;
+import io.venation.security.Permission;
+import io.venation.security.internal.StreamGates;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.agrona.CloseHelper;
+
+/**
+ * Admits Aeron sessions to the subscriptions of an {@link EncryptedReceiver}, and reports how far they were read. A session gets one
+ * image, because a second one could begin after a gap. Thread-safe.
+ */
+final class InboundSessions {
+    /** Sessions of one sender, with those that are only remembered. */
+    private static final int SESSION_LIMIT = 1_024;
+
+    private static final long MEMORY_NS = TimeUnit.MINUTES.toNanos(1);
+
+    /** A subscription. The type is that of the requests that it accepts. */
+    private record Target(int type, String channel, AutoCloseable subscription, BooleanSupplier isClosed) {}
+
+    private final LatticePlane plane;
+    private final KeyDirectory keys;
+    private final StreamGates gates;
+    /** By stream id. */
+    private final Map<Integer, Target> targets = new HashMap<>();
+    /** By Aeron session. The driver and the polling threads read it without the lock. */
+    private final Map<Integer, Inbound> sessions = new ConcurrentHashMap<>();
+
+    private boolean isClosed;
+
+    InboundSessions(final LatticePlane plane, final KeyDirectory keys) {
+        this.plane = plane;
+        this.keys = keys;
+        gates = plane.keys().gates();
+    }
+
+    /** Guards a stream id, and then opens its subscription. */
+    synchronized <T extends AutoCloseable> T subscribe(
+            final int streamId,
+            final int type,
+            final Supplier<T> opener,
+            final Function<T, String> channel,
+            final Predicate<T> hasClosed) {
+        if (isClosed) {
+            throw new IllegalStateException("the receiver is closed");
+        }
+        final Target old = targets.get(streamId);
+        if (old == null
+                ? !gates.add(streamId, (peer, sessionId) -> admits(peer, streamId, sessionId))
+                : !old.isClosed.getAsBoolean()) {
+            throw new IllegalStateException(
+                    "streamId=" + streamId + ": has an encrypted subscription on this plane. Choose another id");
+        }
+        try {
+            final T opened = opener.get();
+            targets.put(streamId, new Target(type, channel.apply(opened), opened, () -> hasClosed.test(opened)));
+            return opened;
+        } catch (final RuntimeException e) {
+            targets.remove(streamId);
+            gates.remove(streamId);
+            throw e;
+        }
+    }
+
+    private boolean admits(final DatagramPeer peer, final int streamId, final int sessionId) {
+        final Inbound session = sessions.get(sessionId);
+        return session != null && session.isOf(peer, streamId) && session.image == null && !session.hasEnded();
+    }
+
+    /** Answers a request of a sender. Requests are idempotent. */
+    StreamNotice answer(final DatagramPeer peer, final StreamNotice request) throws IOException {
+        if (request.type() == StreamNotice.QUERY) {
+            return status(peer, request);
+        }
+        if (request.type() != StreamNotice.OPEN_MESSAGES && request.type() != StreamNotice.OPEN_FRAMES) {
+            throw new IOException("the other end sent an unexpected message");
+        }
+        final String refusal = keys.refusal(peer.node(), Permission.Kind.PUBLISH, Integer.toString(request.streamId()));
+        if (refusal != null) {
+            plane.context().errorHandler().onError(new IOException(refusal));
+            return refuse(
+                    request,
+                    "has not given this node the permission publish:" + request.streamId()
+                            + ". Its log has the remedy");
+        }
+        return open(peer, request);
+    }
+
+    private synchronized StreamNotice open(final DatagramPeer peer, final StreamNotice request) {
+        final Target target = targets.get(request.streamId());
+        if (target == null || target.isClosed.getAsBoolean()) {
+            return request.with(
+                    StreamNotice.ABSENT,
+                    StreamNotice.NO_IMAGE,
+                    "has no subscription for stream " + request.streamId() + ". Compare the stream ids");
+        }
+        if (target.type != request.type()) {
+            return refuse(
+                    request,
+                    target.type == StreamNotice.OPEN_MESSAGES
+                            ? "expects messages on stream " + request.streamId() + ". Call addMessagePublication"
+                            : "expects frames on stream " + request.streamId() + ". Call addPublication");
+        }
+        if (of(peer).count() >= SESSION_LIMIT) {
+            return refuse(
+                    request,
+                    "has " + SESSION_LIMIT
+                            + " publications of this sender, which is its limit. Close some, and wait a minute");
+        }
+        sessions.putIfAbsent(request.sessionId(), new Inbound(peer, request.with(request.type(), 0, ""), target));
+        return status(peer, request);
+    }
+
+    private synchronized StreamNotice status(final DatagramPeer peer, final StreamNotice request) {
+        final Inbound session = sessions.get(request.sessionId());
+        if (session == null || !session.isOf(peer, request.streamId())) {
+            return refuse(request, "has restarted, or has given up stream " + request.streamId() + ". Connect again");
+        }
+        if (session.image == null && !session.hasEnded()) {
+            session.image =
+                    SessionLookup.image(plane.aeron(), session.target.channel, request.streamId(), request.sessionId());
+        }
+        return session.status();
+    }
+
+    private static StreamNotice refuse(final StreamNotice request, final String reason) {
+        return request.with(StreamNotice.ENDED, StreamNotice.NO_IMAGE, reason);
+    }
+
+    private Stream<Inbound> of(final DatagramPeer peer) {
+        return sessions.values().stream().filter(session -> session.peer.equals(peer));
+    }
+
+    /** Returns the sender of a session, or null. */
+    String node(final int sessionId) {
+        final Inbound session = sessions.get(sessionId);
+        return session == null ? null : session.peer.node();
+    }
+
+    /** Returns why a peer may not continue one of its streams, or null. */
+    String withdrawal(final DatagramPeer peer) {
+        return of(peer).filter(session -> !session.hasEnded())
+                .map(session -> Integer.toString(session.request.streamId()))
+                .distinct()
+                .map(streamId -> keys.withdrawal(peer.node(), Permission.Kind.PUBLISH, streamId))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the state of each session of a peer. */
+    synchronized List<StreamNotice> positions(final DatagramPeer peer) {
+        return of(peer).map(Inbound::status).toList();
+    }
+
+    /** Returns the sessions of a peer that have ended since the last call. */
+    synchronized List<StreamNotice> takeEnds(final DatagramPeer peer) {
+        final List<Inbound> ended = of(peer).filter(session -> session.hasEnded() && !session.isReported)
+                .toList();
+        ended.forEach(session -> session.isReported = true);
+        return ended.stream().map(Inbound::status).toList();
+    }
+
+    /** Removes the sessions that have ended long ago, or that can no longer begin. */
+    synchronized void expire(final Predicate<DatagramPeer> isConnected, final long nowNs) {
+        for (final Inbound session : sessions.values()) {
+            if (!session.hasEnded() && (session.image != null || isConnected.test(session.peer))) {
+                session.aliveNs = nowNs;
+            }
+        }
+        sessions.values().removeIf(session -> nowNs - session.aliveNs >= MEMORY_NS);
+    }
+
+    /** Closes the subscriptions. The sessions keep their positions. */
+    synchronized void close() {
+        isClosed = true;
+        targets.values().forEach(target -> CloseHelper.quietClose(target.subscription));
+        targets.keySet().forEach(gates::remove);
+        targets.clear();
+    }
+
+    private static final class Inbound {
+        private final DatagramPeer peer;
+        private final StreamNotice request;
+        private final Target target;
+        /** Null until the session has begun. */
+        private volatile Image image;
+
+        private long aliveNs = System.nanoTime();
+        private boolean isReported;
+
+        Inbound(final DatagramPeer peer, final StreamNotice request, final Target target) {
+            this.peer = peer;
+            this.request = request;
+            this.target = target;
+        }
+
+        boolean isOf(final DatagramPeer sender, final int streamId) {
+            return peer.equals(sender) && request.streamId() == streamId;
+        }
+
+        boolean hasEnded() {
+            return target.isClosed.getAsBoolean() || (image != null && image.isClosed());
+        }
+
+        StreamNotice status() {
+            final boolean hasEnded = hasEnded(); // first, so that the position is final
+            final long position = image == null ? StreamNotice.NO_IMAGE : image.position();
+            if (!hasEnded) {
+                return request.with(StreamNotice.ACCEPTED, position, "");
+            }
+            return request.with(
+                    StreamNotice.ENDED,
+                    position,
+                    target.isClosed.getAsBoolean()
+                            ? "has closed stream " + request.streamId() + ". Connect again when it listens"
+                            : "has given up stream " + request.streamId()
+                                    + ", because no datagrams arrived. Connect again");
+        }
+    }
+}
