@@ -1,6 +1,8 @@
 package io.venation.link;
 
 import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalControl;
+import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
 import io.venation.session.Protocol;
 import io.venation.session.SessionContext;
@@ -15,17 +17,21 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentTerminationException;
+import org.agrona.concurrent.SystemEpochClock;
 
 /**
  * Copies journals from a {@link LinkSource}, over one connection. It connects again after each failure, and continues after its last
  * frame. If one stream fails, the others continue.
  *
  * <p>One thread drives {@link #doWork()}, which can wait for the disk. Up to four threads of the sink force the journals.
+ * {@link LinkEnd} runs a sink on a plane.
  */
 public final class LinkSink implements Agent, AutoCloseable {
     private static final long CHECK_NS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -85,6 +91,7 @@ public final class LinkSink implements Agent, AutoCloseable {
     private final Source source;
     private final Protocol protocol;
     private final boolean isSole;
+    private final int copyCount;
     /** The streams that the sink has not given up. */
     private final List<SinkStream> streams = new ArrayList<>();
 
@@ -97,6 +104,7 @@ public final class LinkSink implements Agent, AutoCloseable {
     /** Null between two connections. */
     private SinkSession link;
 
+    private long connectedMs;
     private long checkedNs;
     private long retainedNs;
 
@@ -131,6 +139,7 @@ public final class LinkSink implements Agent, AutoCloseable {
         this.context = context;
         this.source = source;
         this.protocol = protocol;
+        copyCount = copies.size();
         isSole = copies.size() == 1;
         signers = new Signers(context);
         log = copies.getFirst().options().log();
@@ -226,6 +235,7 @@ public final class LinkSink implements Agent, AutoCloseable {
     }
 
     private int connect() {
+        connectedMs = SystemEpochClock.INSTANCE.time();
         try {
             link = new SinkSession(context, protocol, source.endpoint(), streams, isSole, retry, log);
         } catch (final IOException e) {
@@ -239,6 +249,40 @@ public final class LinkSink implements Agent, AutoCloseable {
             link.session().close();
             link = null;
         }
+    }
+
+    /** Returns a condition for each turn: all streams are connected, and have on disk the frames of a new report of the source. */
+    BooleanSupplier catchUp() {
+        // With several streams, a sign of life precedes the reports of its beat.
+        final long delayMs = isSole ? 0 : TimeUnit.NANOSECONDS.toMillis(LinkProtocol.BEAT_NS);
+        return new BooleanSupplier() {
+            private long reportMs = Long.MAX_VALUE;
+
+            @Override
+            public boolean getAsBoolean() {
+                reportMs = allStreams((_, _) -> true)
+                        ? Math.min(reportMs, SystemEpochClock.INSTANCE.time() + delayMs)
+                        : Long.MAX_VALUE;
+                return allStreams((own, peer) -> peer.heardMs() > reportMs && own.durable() >= peer.durable());
+            }
+        };
+    }
+
+    /** Returns whether each stream is connected, and meets a condition on its journal and the status of its source. */
+    private boolean allStreams(final BiPredicate<JournalControl, PeerStatus> condition) {
+        return streams.size() == copyCount
+                && streams.stream()
+                        .map(SinkStream::journal)
+                        .allMatch(journal -> journal != null
+                                && journal.control().peers().stream()
+                                        .anyMatch(peer -> isSource(peer)
+                                                && peer.isStreaming()
+                                                && condition.test(journal.control(), peer)));
+    }
+
+    /** The journal can also list the sinks of this site, and the state that a killed process has left. */
+    private boolean isSource(final PeerStatus peer) {
+        return link != null && peer.name().equals(link.session().node()) && peer.heardMs() >= connectedMs;
     }
 
     /** Returns the journal of the first stream, or null. */

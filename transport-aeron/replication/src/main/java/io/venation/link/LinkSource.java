@@ -4,6 +4,7 @@ import io.aeron.Publication;
 import io.venation.aeron.LineStatus;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalWatch;
+import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
 import io.venation.security.Permission;
 import io.venation.session.Protocol;
@@ -17,8 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Gatherers;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
@@ -29,6 +32,7 @@ import org.agrona.concurrent.AgentTerminationException;
  * process has ended and has left frames that are not durable, the source recovers them.
  *
  * <p>One thread drives {@link #doWork()}. If it is parked, another thread of the source wakes it when a journal has new durable frames.
+ * {@link LinkEnd} runs a source on a plane.
  */
 public final class LinkSource implements Agent, AutoCloseable {
     private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
@@ -200,6 +204,35 @@ public final class LinkSource implements Agent, AutoCloseable {
             }
             stream.report(loss.getMessage() + ". The other streams continue");
         }
+    }
+
+    /** Returns a condition: each stream has a connected sink, and these sinks have on disk the frames that are written now. */
+    BooleanSupplier catchUp() {
+        final LongSupplier backlog = backlog(false);
+        return () -> backlog.getAsLong() == 0
+                && streams.stream()
+                        .allMatch(stream -> stream.control.peers().stream().anyMatch(PeerStatus::isStreaming));
+    }
+
+    /** Returns a function that counts how many of the frames written so far are missing at the connected sinks, or at all sinks. */
+    LongSupplier backlog(final boolean includesAbsent) {
+        final long[] ends =
+                streams.stream().mapToLong(stream -> stream.control.written()).toArray();
+        return () -> {
+            long frameCount = 0;
+            for (int i = 0; i < ends.length; i++) {
+                final List<PeerStatus> sinks = streams.get(i).control.peers();
+                if (includesAbsent && sinks.isEmpty()) { // no sink has ever connected
+                    frameCount += ends[i];
+                }
+                for (final PeerStatus sink : sinks) {
+                    if (includesAbsent || sink.isStreaming()) {
+                        frameCount += Math.clamp(ends[i] - sink.durable(), 0, ends[i]);
+                    }
+                }
+            }
+            return frameCount;
+        };
     }
 
     /** Returns the control file of the first stream. */

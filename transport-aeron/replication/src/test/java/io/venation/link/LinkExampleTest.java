@@ -25,7 +25,9 @@ final class LinkExampleTest {
         final String source = Files.readString(Path.of("src/test/java/io/venation/link/LinkExample.java"));
         final String guides = Files.readString(ROOT.resolve("docs/guides/link-messages.md"))
                 + Files.readString(ROOT.resolve("docs/guides/link.md"));
-        final List<String> shown = blocks("```java\n(.*?)```", guides);
+        final List<String> shown = blocks("```java\n(.*?)```", guides).stream()
+                .filter(block -> !block.contains("LinkEnd.")) // LinkEndTest has these
+                .toList();
         assertEquals(3, shown.size());
         assertEquals(blocks("// begin\n(.*?)// end", source), shown);
     }
