@@ -1,22 +1,28 @@
 package io.venation.bench;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.bench.internal.message.Payload;
+import io.venation.bench.internal.wan.EmulatedLine;
 import io.venation.cli.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the parts of {@code bench messages} that need only one process. */
+/** Runs parts of {@code bench messages} with few messages. */
 final class BenchMessagesTest {
     @Test
     void shouldMeasurePeersInOneRunAndLeaveNoFile(@TempDir final Path directory)
@@ -52,6 +58,51 @@ final class BenchMessagesTest {
         try (Stream<Path> left = Files.list(directory)) {
             assertEquals(List.of(), left.toList());
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldCarryAnApplicationWithALinkAndWithAeronArchive(@TempDir final Path directory)
+            throws IOException, InterruptedException {
+        final String cause = EmulatedLine.unavailabilityCause();
+        assumeTrue(cause == null, cause);
+        final Map<String, Map<?, ?>> rows = new HashMap<>();
+        for (final Object element : JSON.std.listFrom(BenchRuns.output(
+                "bench",
+                "messages",
+                "--parts=bridge-wan",
+                "--rounds=1",
+                "--millis=20",
+                "--warm-up=0",
+                "--archive-window=200000",
+                "--json",
+                "--dir=" + directory))) {
+            final Map<?, ?> row = (Map<?, ?>) element;
+            rows.put(row.get("what") + " " + row.get("variant"), row);
+        }
+        assertEquals(14, rows.size(), rows::toString);
+        for (final String variant : List.of("venation", "peer:aeron-archive")) {
+            final double rate = ((Number) rows.get("bridge-wan " + variant).get("median")).doubleValue();
+            final double percent =
+                    ((Number) rows.get("bridge-wan-share " + variant).get("median")).doubleValue();
+            assertEquals(rate / 1_250, percent, 0.01, "125,000 messages a second fill the path");
+        }
+        try (Stream<Path> left = Files.list(directory)) {
+            assertEquals(List.of(), left.toList());
+        }
+    }
+
+    @Test
+    void shouldSkipABridgeThatTheMachineCannotMeasure(@TempDir final Path directory)
+            throws IOException, InterruptedException {
+        final ProcessBuilder command =
+                BenchRuns.command("bench", "messages", "--parts=bridge-lan", "--json", "--dir=" + directory);
+        command.environment().put("PATH", directory.toString()); // has no compiler
+        final Process process = command.start();
+        final String errors = new String(process.getErrorStream().readAllBytes(), UTF_8);
+        assertEquals(0, process.waitFor(), errors);
+        assertTrue(errors.contains("skipped bridge-lan: "), errors);
+        assertEquals(List.of(), JSON.std.listFrom(process.getInputStream()));
     }
 
     @Test

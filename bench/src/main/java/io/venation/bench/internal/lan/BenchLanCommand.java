@@ -2,6 +2,7 @@ package io.venation.bench.internal.lan;
 
 import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Check;
+import io.venation.bench.internal.measure.ClassCaches;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.message.ClassPath;
 import io.venation.bench.internal.message.LoneLatency;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -47,9 +47,6 @@ public final class BenchLanCommand implements VenationCommand {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     /** Receipts and indexes make a journal or a store longer than its data. */
     private static final double SPACE_FACTOR = 1.05;
-
-    private static final int QUIET_LIMIT_SECONDS = 60;
-    private static final double QUIET_CORES = 0.5;
 
     private enum Variant {
         SEND,
@@ -149,7 +146,8 @@ public final class BenchLanCommand implements VenationCommand {
         output.line("%s, %s", Machine.describe(), Machine.kernels());
         Interruption.defer();
         if (builds.getFirst().launcher() != null) {
-            awaitClassCaches();
+            ClassCaches.await(
+                    Console.of(spec), builds.stream().map(Build::launcher).toList());
         }
         for (final Variant variant : variants) {
             try (ProcessDirectory folder = ProcessDirectory.create(disk.toRealPath())) {
@@ -164,23 +162,6 @@ public final class BenchLanCommand implements VenationCommand {
         }
         output.finish();
         return 0;
-    }
-
-    /** After a build, the first command of a launcher creates a cache in the background, which would take a core from the transfers. */
-    private void awaitClassCaches() throws IOException, InterruptedException {
-        for (final Build build : builds) {
-            Machine.run(build.venation("send", "--help").toArray(String[]::new));
-        }
-        for (int second = 0; second < QUIET_LIMIT_SECONDS; second++) {
-            Interruption.require();
-            final Machine.Load load = new Machine.Load();
-            TimeUnit.SECONDS.sleep(1);
-            if (load.foreign() * Runtime.getRuntime().availableProcessors() < QUIET_CORES) {
-                return;
-            }
-        }
-        Console.of(spec)
-                .error("other programs use the processors, which lowers the rates. Stop them, and repeat the run");
     }
 
     private void compare(final Variant variant, final Path folder, final BenchOutput output)

@@ -1,6 +1,7 @@
 package io.venation.bench.internal.lan;
 
 import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.measure.ThreadTable;
 import io.venation.bench.internal.message.Figures;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -10,9 +11,6 @@ import java.util.TreeMap;
 
 /** Lets transfers take turns, and prints their figures. The ratios divide the first transfer by each other one. */
 final class Comparison {
-    /** The table omits threads with a smaller part of the processor time. JSON has all. */
-    private static final double SHOWN_SHARE = 0.01;
-
     private final String name;
     private final long byteCount;
     private final Figures figures = new Figures("bytes");
@@ -54,15 +52,8 @@ final class Comparison {
             row.put("setting", setting);
             row.put("unit", "s/GB");
             row.put("threads", costs);
-            final double total =
-                    costs.values().stream().mapToDouble(Double::doubleValue).sum();
             output.line("%s-threads of %s", name, variant);
-            costs.entrySet().stream()
-                    .filter(cost -> cost.getValue() > SHOWN_SHARE * total)
-                    .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
-                    .forEach(cost -> output.line(
-                            "  %-26s %7.2f s/GB %3.0f %%",
-                            cost.getKey(), cost.getValue(), 100 * cost.getValue() / total));
+            ThreadTable.print(output, costs, "s/GB");
             if (!variant.startsWith("peer:")) {
                 final Map<String, Object> calculation = output.row(name + "-cores", variant);
                 calculation.put("bytes", byteCount);

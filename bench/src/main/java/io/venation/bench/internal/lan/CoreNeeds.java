@@ -1,6 +1,7 @@
 package io.venation.bench.internal.lan;
 
 import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.measure.ProcessorTimes;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,5 +1,6 @@
 package io.venation.bench.internal.lan;
 
+import io.venation.bench.internal.measure.ProcessorTimes;
 import io.venation.bench.internal.wan.EmulatedLine;
 import io.venation.bench.internal.wan.EmulatedLine.Command;
 import io.venation.bench.internal.wan.EmulatedLine.Site;

@@ -4,7 +4,6 @@ import io.venation.bench.internal.wan.EmulatedLine.Command;
 import io.venation.bench.internal.wan.EmulatedLine.Site;
 import io.venation.frame.LatticeFrame;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.Map;
 
@@ -19,8 +18,8 @@ record StreamTransfer(Lan lan, Build build, StreamProcess.Kind kind) implements 
         final Command receiver = start(Site.B, Meter.RECEIVER, address);
         sender.awaitOutput();
         receiver.awaitOutput();
-        tell(sender, Files.readString(receiver.out()).strip());
-        tell(receiver, Files.readString(sender.out()).strip());
+        sender.tell(Files.readString(receiver.out()).strip());
+        receiver.tell(Files.readString(sender.out()).strip());
         final long count = Math.ceilDiv(lan.byteCount(), LatticeFrame.LENGTH);
         final long warmUpCount = count / WARM_UP_DIVISOR;
         moveUpTo(warmUpCount, sender, receiver);
@@ -41,14 +40,9 @@ record StreamTransfer(Lan lan, Build build, StreamProcess.Kind kind) implements 
     private Turn moveUpTo(final long count, final Command sender, final Command receiver)
             throws IOException, InterruptedException {
         final Meter meter = new Meter(lan, Map.of(Meter.SENDER, sender, Meter.RECEIVER, receiver));
-        tell(receiver, Long.toString(count));
-        tell(sender, Long.toString(count));
+        receiver.tell(Long.toString(count));
+        sender.tell(Long.toString(count));
         final String answer = "\n" + count + "\n";
         return meter.until(() -> Files.readString(receiver.out()).endsWith(answer));
-    }
-
-    private static void tell(final Command end, final String line) throws IOException {
-        end.requireAlive();
-        end.process().outputWriter(StandardCharsets.UTF_8).append(line + "\n").flush();
     }
 }

@@ -41,6 +41,8 @@ import picocli.CommandLine.Spec;
             "  idle        memory and processor of many streams, and of one (Linux)",
             "  growth      opening, seeking and memory of a longer journal (Linux)",
             "  codec       packing, sealing and unpacking, with JMH",
+            "  bridge-lan  a linked Aeron application, and Aeron Archive (Linux, root)",
+            "  bridge-wan  the same at 100 Mbit/s, 80 ms and 0.1 %% loss",
             "",
             "To get Kafka, run this once in the checkout:",
             "  " + BenchMessagesCommand.KAFKA_BUILD
@@ -56,7 +58,9 @@ public final class BenchMessagesCommand implements VenationCommand {
         DISK,
         IDLE,
         GROWTH,
-        CODEC;
+        CODEC,
+        BRIDGE_LAN,
+        BRIDGE_WAN;
 
         @Override
         public String toString() {
@@ -72,7 +76,7 @@ public final class BenchMessagesCommand implements VenationCommand {
             paramLabel = "PART",
             split = ",",
             defaultValue = "ipc,journal,replicated,round-trip,disk,idle,growth",
-            description = "Parts to run (default: all except codec).")
+            description = "Parts to run (default: all except codec, bridge-lan and bridge-wan).")
     private List<Part> parts;
 
     @Option(
@@ -94,7 +98,8 @@ public final class BenchMessagesCommand implements VenationCommand {
             names = "--millis",
             paramLabel = "N",
             defaultValue = "400",
-            description = "Duration of a turn (default ${DEFAULT-VALUE} ms; replicated takes 2 times that, idle 10).")
+            description =
+                    "Duration of a turn (default ${DEFAULT-VALUE} ms; replicated takes 2 times that, idle 10, the bridges 25).")
     private int millis;
 
     @Option(
@@ -102,7 +107,7 @@ public final class BenchMessagesCommand implements VenationCommand {
             paramLabel = "SECONDS",
             defaultValue = "3",
             description =
-                    "Warm-up of a part (default ${DEFAULT-VALUE} s; round-trip takes up to 3 times that, idle 5, replicated 15).")
+                    "Warm-up of a part (default ${DEFAULT-VALUE} s; round-trip takes up to 3 times that, the bridges 3, idle 5, replicated 15).")
     private int warmUpSeconds;
 
     @Option(
@@ -110,7 +115,7 @@ public final class BenchMessagesCommand implements VenationCommand {
             paramLabel = "N",
             defaultValue = "512",
             description =
-                    "Most payload that a turn stores (default ${DEFAULT-VALUE} MiB). The journals of growth have 0.25 and 2.5 times that.")
+                    "Most payload that a turn stores (default ${DEFAULT-VALUE} MiB). The journals of growth have 0.25 and 2.5 times that. The bridges take 2 times that, after 4 for the warm-up.")
     private int mebibytes;
 
     @Option(
@@ -149,6 +154,12 @@ public final class BenchMessagesCommand implements VenationCommand {
             defaultValue = "1048576",
             description = "batch.size of Kafka's producer (default ${DEFAULT-VALUE}).")
     private int kafkaBatchLength;
+
+    @Option(
+            names = "--archive-window",
+            paramLabel = "BYTES",
+            description = "Receiver window of Aeron Archive's replication (default: one that suits the path).")
+    private Integer archiveWindowLength;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Folder for the files (default: the temporary folder).")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
@@ -205,6 +216,10 @@ public final class BenchMessagesCommand implements VenationCommand {
             case IDLE -> IdleStreams.measure(plan, output, streamCount);
             case GROWTH -> JournalGrowth.measure(plan, output);
             case CODEC -> CodecRate.measure(plan, output);
+            case BRIDGE_LAN ->
+                new BridgeRate(BridgePath.LAN, archiveWindowLength, plan).measure(output, Console.of(spec));
+            case BRIDGE_WAN ->
+                new BridgeRate(BridgePath.WAN, archiveWindowLength, plan).measure(output, Console.of(spec));
         }
     }
 
@@ -219,6 +234,9 @@ public final class BenchMessagesCommand implements VenationCommand {
         requireRange("--lone", loneCount, 1, 1_000_000);
         requireRange("--streams", streamCount, 2, 256);
         requireRange("--kafka-batch", kafkaBatchLength, 1, 16 << 20);
+        if (archiveWindowLength != null) {
+            requireRange("--archive-window", archiveWindowLength, 16 << 10, 32 << 20);
+        }
         require(Files.isDirectory(directory), "--dir=" + directory + ": must be an existing folder");
         require(
                 otherLib == null || ClassPath.hasJar(otherLib, "venation"),

@@ -7,6 +7,7 @@ import io.venation.cli.Interruption;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,7 +50,12 @@ public final class EmulatedLine implements AutoCloseable {
 
         /** Waits until the process has printed a line on standard output. */
         public void awaitOutput() throws IOException, InterruptedException {
-            await(out, "\n");
+            awaitOutput("\n");
+        }
+
+        /** Waits until the process has printed a text on standard output. */
+        public void awaitOutput(final String text) throws IOException, InterruptedException {
+            await(out, text);
         }
 
         private void await(final Path file, final String text) throws IOException, InterruptedException {
@@ -88,6 +94,12 @@ public final class EmulatedLine implements AutoCloseable {
             process.destroy();
             process.waitFor();
             return Files.readString(out);
+        }
+
+        /** Writes a line to the standard input of the process. */
+        public void tell(final String line) throws IOException {
+            requireAlive();
+            process.outputWriter(StandardCharsets.UTF_8).append(line + "\n").flush();
         }
 
         /** Fails if the process has ended. */
@@ -198,7 +210,7 @@ public final class EmulatedLine implements AutoCloseable {
      * @param seed     of the random losses and outages. The same seed loses the same packets, and has outages at the same times.
      * @return the line.
      */
-    static EmulatedLine start(final Path program, final Path folder, final LineSettings settings, final int seed)
+    public static EmulatedLine start(final Path program, final Path folder, final LineSettings settings, final int seed)
             throws IOException, InterruptedException {
         final List<String> command = new ArrayList<>(List.of(program.toString(), "run"));
         command.addAll(settings.arguments(seed));
@@ -302,7 +314,7 @@ public final class EmulatedLine implements AutoCloseable {
     }
 
     /** Starts a {@code venation} command as users do, with the launcher that started this process if there was one. */
-    Command startVenation(final Site site, final String... arguments) throws IOException {
+    public Command startVenation(final Site site, final String... arguments) throws IOException {
         final String launcher = System.getProperty("venation.launcher");
         if (launcher == null) {
             return startJava(site, "io.venation.cli.VenationMain", arguments);

@@ -17,7 +17,7 @@ import java.util.Map;
  * @param outageNs       time for which the line delivers nothing; 0 for no outages.
  * @param outagePeriodNs each period of this length contains one outage, at a random time; more than {@code outageNs}.
  */
-record LineSettings(
+public record LineSettings(
         long bytesPerSecond,
         long roundTripNs,
         long queueNs,

@@ -1,4 +1,4 @@
-package io.venation.bench.internal.lan;
+package io.venation.bench.internal.measure;
 
 import java.io.File;
 import java.io.IOException;
@@ -13,9 +13,9 @@ import java.util.TreeMap;
  * Counts the processor time of child processes and their threads, from its creation on, and notes their peak memory. No child except the watched ones may end
  * meanwhile. Needs Linux. One thread.
  */
-final class ProcessorTimes {
+public final class ProcessorTimes {
     /** Stands for the time of ended threads after their last sample. */
-    static final String UNSAMPLED = "unsampled";
+    public static final String UNSAMPLED = "unsampled";
 
     private static final double TICKS_PER_SECOND = 100;
     private static final Path PROC = Path.of("/proc");
@@ -38,7 +38,7 @@ final class ProcessorTimes {
     private final long machineStartTicks;
 
     /** Starts to count, with the processes that run already, by name. */
-    ProcessorTimes(final Map<String, Process> running) throws IOException {
+    public ProcessorTimes(final Map<String, Process> running) throws IOException {
         processes = new HashMap<>(running);
         sample();
         threadTicks.clear();
@@ -47,12 +47,12 @@ final class ProcessorTimes {
     }
 
     /** Adds a new process, all of whose time counts. */
-    void watch(final String name, final Process process) {
+    public void watch(final String name, final Process process) {
         processes.put(name, process);
     }
 
     /** Reads the times of the threads, which the system discards when a thread ends. */
-    void sample() {
+    public void sample() {
         processes.forEach((name, process) -> {
             final File[] threads = directory(process).resolve("task").toFile().listFiles();
             for (int i = 0; threads != null && i < threads.length; i++) {
@@ -74,7 +74,7 @@ final class ProcessorTimes {
     }
 
     /** Returns the peak resident memory of each process, by name. */
-    Map<String, Long> peakBytes() {
+    public Map<String, Long> peakBytes() {
         return new TreeMap<>(peakBytes);
     }
 
@@ -94,16 +94,16 @@ final class ProcessorTimes {
         }
     }
 
-    double seconds() throws IOException {
+    public double seconds() throws IOException {
         return (ticks() - startTicks) / TICKS_PER_SECOND;
     }
 
-    double machineSeconds() throws IOException {
+    public double machineSeconds() throws IOException {
         return (machineTicks() - machineStartTicks) / TICKS_PER_SECOND;
     }
 
     /** Divides a result of {@link #seconds} among the threads. */
-    Map<String, Double> threadSeconds(final double totalSeconds) {
+    public Map<String, Double> threadSeconds(final double totalSeconds) {
         final Map<String, Double> seconds = new HashMap<>();
         threadTicks.forEach((name, ticks) -> seconds.put(name, ticks / TICKS_PER_SECOND));
         seconds.put(
