@@ -82,6 +82,13 @@ final class ImageGaps {
         }
     }
 
+    /** Removes the gaps before a position. With {@code reliable=false}, Aeron pads a gap, and the subscriber passes it. */
+    void onConsumed(final long position) {
+        while (count > 0 && ends[0] <= position) {
+            remove(0);
+        }
+    }
+
     /** Requests again what has not arrived in time. */
     void onTurn(final long nowNs, final Requester requester) {
         if (count == 0 || nowNs - nextRequestNs < 0) {

@@ -184,6 +184,7 @@ final class ImageLine {
             gaps = new ImageGaps(status.consumptionTermOffset());
         }
         consumedPosition = position(status.consumptionTermId(), status.consumptionTermOffset());
+        gaps.onConsumed(consumedPosition);
         final long highestPosition = gaps.highestPosition();
         LineReport.write(
                 status,

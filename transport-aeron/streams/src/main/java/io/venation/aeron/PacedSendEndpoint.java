@@ -276,7 +276,10 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
         final PacedFlow flow = flows.get(Hashing.compoundKey(message.streamId(), message.sessionId()));
         if (flow != null) {
             flow.trimWindow(message);
-            if (length >= LineReport.FEATURES_OFFSET && flow.mtu() > 0) {
+            // The datagrams of a paced stream bypass the code of Aeron that writes timestamps.
+            if (length >= LineReport.FEATURES_OFFSET
+                    && flow.mtu() > 0
+                    && !udpChannel().isChannelSendTimestampEnabled()) {
                 flow.onReport(buffer, length);
             }
         }

@@ -1,5 +1,6 @@
 package io.venation.aeron;
 
+import io.aeron.CommonContext;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.CongestionControl;
 import io.aeron.driver.CongestionControlSupplier;
@@ -135,7 +136,7 @@ final class ReceiveGuard implements ReceiveChannelEndpointSupplier, CongestionCo
         TermMemory.require(context, channel, termLength);
         TermMemory.allocate(context, channel, TermMemory.IMAGES, registrationId);
         final ReceiveMemory.Share share = memory.take(source.getAddress(), termLength);
-        final ImageLine line = isLine(source.getAddress()) && !endpoint.hasDestinationControl()
+        final ImageLine line = isLine(source.getAddress()) && isPlainUnicast(channel, context)
                 ? new ImageLine(endpoint, source, streamId, sessionId, termLength)
                 : null;
         final ImageGuard image = new ImageGuard(source, line, termLength);
@@ -186,6 +187,19 @@ final class ReceiveGuard implements ReceiveChannelEndpointSupplier, CongestionCo
 
     private static boolean isLine(final InetAddress source) {
         return !source.isLoopbackAddress() || Boolean.getBoolean(LineOptions.LOOPBACK_PROPERTY);
+    }
+
+    /**
+     * Returns whether a channel can have a line. A line sends its requests to the source of the data, puts its report in the place of a
+     * group tag, and replaces the congestion control.
+     */
+    private static boolean isPlainUnicast(final UdpChannel channel, final MediaDriver.Context context) {
+        return !channel.isMulticast()
+                && !channel.isManualControlMode()
+                && !channel.hasExplicitControl()
+                && channel.groupTag() == null
+                && context.receiverGroupTag() == null
+                && !channel.channelUri().containsKey(CommonContext.CONGESTION_CONTROL_PARAM_NAME);
     }
 
     private GuardedReceiveEndpoint endpoint(final UdpChannel channel) {

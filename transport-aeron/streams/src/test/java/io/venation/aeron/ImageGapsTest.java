@@ -29,6 +29,16 @@ final class ImageGapsTest {
     }
 
     @Test
+    void shouldNotRequestWhatAnUnreliableSubscriberHasSkipped() {
+        onData(1, 0);
+        onData(3, 0);
+        gaps.onConsumed(2 * MTU);
+        requests.clear();
+        gaps.onTurn(1_000 * MS, this::request);
+        assertEquals(List.of(new Range(2 * MTU, 3 * MTU)), requests);
+    }
+
+    @Test
     void shouldRequestAllGapsAtOnce() {
         onData(0, 0);
         onData(2, 0);
