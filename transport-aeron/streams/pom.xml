@@ -16,6 +16,7 @@
     <module.name>io.venation.transport.streams</module.name>
     <test.module.options>${test.transport.options}</test.module.options>
     <test.processes>${test.transport.processes}</test.processes>
+    <skipTests>false</skipTests>
     <!-- the Javadoc of io.venation:transport-aeron includes this module -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
   </properties>
@@ -98,6 +99,36 @@
               <sources>
                 <source>src/test/fixtures</source>
               </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Tests start applications with these jars: older versions of Aeron, and AeronStat. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>other-aeron</id>
+            <phase>generate-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <outputDirectory>${project.build.directory}/other-aeron</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.aeron</groupId>
+                  <artifactId>aeron-all</artifactId>
+                  <version>1.46.7</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.aeron</groupId>
+                  <artifactId>aeron-all</artifactId>
+                  <version>1.49.3</version>
+                </artifactItem>
+              </artifactItems>
             </configuration>
           </execution>
         </executions>

@@ -1,6 +1,8 @@
 package io.venation.aeron;
 
+import io.aeron.Aeron;
 import io.aeron.Publication;
+import io.venation.message.MessageHandler;
 import io.venation.receipt.ReceiptFlyweight;
 import io.venation.seal.RejectReason;
 import java.io.IOException;
@@ -10,7 +12,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
 /** Contains the examples of this module's README. ReadmeExamplesTest runs them and compares their text. */
@@ -113,6 +117,28 @@ final class PlaneExamples {
             application.run(publication, subscription);
         }
         // end external
+    }
+
+    static void inDutyCycle(final Aeron aeron, final MessageHandler handler, final BooleanSupplier isRunning) {
+        final IdleStrategy idle = new BackoffIdleStrategy();
+        // begin client
+        final PlaneContext context = new PlaneContext().aeron(aeron).usesInvoker(true);
+        try (LatticePlane plane = LatticePlane.connect(context)) {
+            final MessageSubscription orders = plane.addMessageSubscription("aeron:ipc", 10);
+            while (isRunning.getAsBoolean()) {
+                idle.idle(plane.doWork() + orders.poll(handler, 256)); // add your own work here
+            }
+        } // the client stays open
+        // end client
+    }
+
+    static MessagePublication toSeveral(final LatticePlane plane, final String first, final String second) {
+        // begin several
+        final MessagePublication publication = plane.addMessagePublication("aeron:udp?control-mode=manual|fc=min", 10);
+        publication.addDestination(first); // such as aeron:udp?endpoint=127.0.0.1:40456
+        publication.addDestination(second);
+        // end several
+        return publication;
     }
 
     /** The rest of an example. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,10 +29,10 @@ final class ReadmeExamplesTest {
         final String source = Files.readString(Path.of("src/test/java/io/venation/aeron/PlaneExamples.java"));
         final List<String> compiled = blocks(source, "// begin [a-z]+\n(.*?) *// end ");
         final List<String> shown = blocks(
-                Files.readString(ROOT.resolve("docs/guides/embedding.md"))
+                Files.readString(ROOT.resolve("docs/guides/aeron-applications.md"))
                         + Files.readString(ROOT.resolve("docs/guides/frames.md")),
                 "```java\n(.*?)```");
-        assertEquals(6, compiled.size());
+        assertEquals(8, compiled.size());
         assertEquals(compiled, shown);
     }
 
@@ -61,6 +62,20 @@ final class ReadmeExamplesTest {
         new Random(5).nextBytes(content);
         final Path source = Files.write(folder.resolve("source"), content);
         assertEquals(-1, Files.mismatch(source, PlaneExamples.copied(source, folder.resolve("target"))));
+    }
+
+    @Test
+    void shouldReceiveInTheDutyCycleOfAnApplication() throws Exception {
+        try (LatticePlane application = LatticePlane.launch()) {
+            final MessagePublication publication = application.addMessagePublication("aeron:ipc", 10);
+            final List<Integer> lengths = new ArrayList<>();
+            final boolean[] isSent = {false};
+            PlaneExamples.inDutyCycle(application.aeron(), (_, _, length, _) -> lengths.add(length), () -> {
+                isSent[0] = isSent[0] || publication.offer(new UnsafeBuffer(new byte[5]), 0, 5) > 0;
+                return lengths.isEmpty();
+            });
+            assertEquals(List.of(5), lengths);
+        }
     }
 
     @Test
