@@ -75,7 +75,8 @@ public final class Forked implements RunningCommand {
         return startJvm(java(FAST_COMPILER, asLine, VenationMain.class.getName()), Map.of(), arguments);
     }
 
-    static Forked startJvm(final List<String> jvm, final Map<String, String> environment, final String... arguments)
+    public static Forked startJvm(
+            final List<String> jvm, final Map<String, String> environment, final String... arguments)
             throws IOException {
         final List<String> command = new ArrayList<>(jvm);
         command.addAll(Arrays.asList(arguments));

@@ -225,11 +225,15 @@ final class AeronPublishing {
     }
 
     String json() {
+        return json(messageCount, byteCount, reader.next() - confirmed(), confirmed());
+    }
+
+    static String json(final long messageCount, final long byteCount, final long unconfirmedCount, final long next) {
         final Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("messages", messageCount);
         fields.put("bytes", byteCount);
-        fields.put("unconfirmed", reader.next() - confirmed());
-        fields.put("next", confirmed());
+        fields.put("unconfirmed", unconfirmedCount);
+        fields.put("next", next);
         return Json.of(fields);
     }
 }

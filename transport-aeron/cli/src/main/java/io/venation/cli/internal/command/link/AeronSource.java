@@ -49,10 +49,10 @@ final class AeronSource implements MessageSource {
                     copy(driver);
                 } catch (final CommandFailure e) {
                     pace.stop();
-                    leaveAll();
+                    leaveAll(driver);
                     throw e;
                 }
-                leaveAll();
+                leaveAll(driver);
             }
         }
     }
@@ -130,7 +130,16 @@ final class AeronSource implements MessageSource {
         }
     }
 
-    private void leaveAll() throws IOException {
+    /** An image that has only just arrived gets a mark too, so that its loss is reported. */
+    private void leaveAll(final DriverConnection driver) throws IOException {
+        leaveCopies();
+        while (!arrivals.isEmpty() && journal.writtenCount() == journal.next()) {
+            join(driver.driverStartMs());
+            leaveCopies();
+        }
+    }
+
+    private void leaveCopies() throws IOException {
         for (final ImageCopy copy : copies) {
             while (!copy.settle() && !pace.isOverdue()) {
                 journal.endBatch();

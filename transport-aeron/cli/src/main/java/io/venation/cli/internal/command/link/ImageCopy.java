@@ -13,6 +13,7 @@ import io.venation.link.LinkMessageWriter;
 import java.io.IOException;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.concurrent.TimeUnit;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -29,6 +30,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class ImageCopy {
     private static final int BATCH_LENGTH = 1 << 20;
     private static final int NO_MESSAGE = -1;
+    private static final long UNFINISHED_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final BlockHandler DISCARD = (_, _, _, _, _) -> {};
 
     private final Image image;
@@ -51,6 +53,7 @@ final class ImageCopy {
     private long skipCount;
 
     private boolean hasBatch;
+    private long releasedNs;
 
     ImageCopy(
             final Image image,
@@ -96,6 +99,9 @@ final class ImageCopy {
                 mark.batchEnd = journal.next();
                 sessions.store(mark);
             }
+        } else if (messageLength != NO_MESSAGE && System.nanoTime() - releasedNs >= UNFINISHED_NS) {
+            release(readPosition); // the driver passes the claim of a dead publisher only if a subscriber has reached
+            // it
         }
         return readPosition != startPosition;
     }
@@ -107,13 +113,17 @@ final class ImageCopy {
             mark.journalCount = mark.batchEnd;
             storeProgress();
             // Over UDP, the rest of a message may not arrive before its start is released.
-            final long end = usesNetwork ? readPosition : Math.min(readPosition, takenPosition);
-            int released = 1;
-            while (released > 0 && image.position() < end) {
-                released = image.blockPoll(DISCARD, (int) (end - image.position()));
-            }
+            release(usesNetwork ? readPosition : Math.min(readPosition, takenPosition));
         }
         return !hasBatch;
+    }
+
+    private void release(final long end) {
+        int released = 1;
+        while (released > 0 && image.position() < end) {
+            released = image.blockPoll(DISCARD, (int) (end - image.position()));
+        }
+        releasedNs = System.nanoTime();
     }
 
     private void storeProgress() throws IOException {

@@ -92,6 +92,9 @@ public final class LinkReadCommand extends StorageCommand {
                 LinkConsumer consumer = consumerName == null ? null : LinkConsumer.open(directory, consumerName)) {
             if (!control.isContentDecided() && !awaitFirstFrame(control)) {
                 console().error(directory + ": the stream is empty. Continue with the same command");
+                if (stream != null && json()) {
+                    console().line(AeronPublishing.json(0, 0, 0, 0));
+                }
                 return VenationMain.EXIT_OK;
             }
             if (stream == null) {

@@ -33,6 +33,9 @@ final class SubscriberWatch {
     private int senderCounterId = CountersReader.NULL_COUNTER_ID;
     private long confirmed;
     private long confirmedPosition;
+    /** Of the subscribers that have left. */
+    private long furthestPosition;
+
     private long scannedNs = System.nanoTime();
     private boolean isConnected;
     private boolean hadSubscribers;
@@ -111,8 +114,9 @@ final class SubscriberWatch {
         }
     }
 
-    /** Over IPC, the next subscriber starts where this one has stopped. If that is inside a message, it drops the message. */
+    /** Over IPC, a subscriber starts at the slowest one, or else at the furthest that has left. It drops a message that it enters. */
     private boolean canContinueWithout(final Subscriber gone) {
+        furthestPosition = Math.max(furthestPosition, gone.position);
         long number = confirmed;
         long start = confirmedPosition;
         for (final LongArrayQueue.LongIterator i = ends.iterator(); i.hasNext(); number++) {
@@ -121,7 +125,9 @@ final class SubscriberWatch {
                 console.error("a subscriber of " + stream.name() + " has left before message " + number);
                 final boolean isBetweenMessages =
                         gone.position == start || gone.position % publication.termBufferLength() == 0;
-                return (isBetweenMessages && !stream.usesNetwork()) || hasSubscriberSince(start);
+                final boolean isNextStart =
+                        !stream.usesNetwork() && (!subscribers.isEmpty() || gone.position == furthestPosition);
+                return (isBetweenMessages && isNextStart) || hasSubscriberSince(start);
             }
             start = end;
         }

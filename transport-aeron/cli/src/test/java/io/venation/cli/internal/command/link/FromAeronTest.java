@@ -1,0 +1,176 @@
+package io.venation.cli.internal.command.link;
+
+import static io.venation.cli.internal.command.link.BridgeProcesses.awaitError;
+import static io.venation.cli.internal.command.link.BridgeProcesses.count;
+import static io.venation.cli.internal.command.link.BridgeProcesses.guide;
+import static io.venation.cli.internal.command.link.BridgeProcesses.kill;
+import static io.venation.cli.internal.command.link.BridgeProcesses.messages;
+import static io.venation.cli.internal.command.link.BridgeProcesses.read;
+import static io.venation.cli.internal.command.link.BridgeProcesses.terminate;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.aeron.AeronCounters;
+import io.aeron.ExclusivePublication;
+import io.aeron.Publication;
+import io.aeron.Subscription;
+import io.aeron.logbuffer.BufferClaim;
+import io.aeron.logbuffer.FrameDescriptor;
+import io.venation.SmallDisk;
+import io.venation.aeron.FreePort;
+import io.venation.cli.CommandRun;
+import io.venation.cli.Forked;
+import io.venation.cli.Polling;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.concurrent.status.CountersReader;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests {@code link write --from-aeron}. */
+final class FromAeronTest extends StockDriverTest {
+    private Forked bridge(final String options) throws Exception {
+        return processes.serve(words("write", "--from-aeron " + options));
+    }
+
+    private static UnsafeBuffer bytes(final String text) {
+        return new UnsafeBuffer(text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private static void offer(final Publication publication, final String text) throws Exception {
+        Polling.until(() -> publication.offer(bytes(text)) > 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ipc", "udp", "spy"})
+    void shouldKeepTheBoundariesAndTheOrderOfEachPublisher(final String kind) throws Exception {
+        final String channel = kind.equals("ipc")
+                ? IPC
+                : "aeron:udp?ssc=" + kind.equals("spy") + "|rcv-wnd=4k|endpoint=127.0.0.1:" + FreePort.find();
+        final Forked bridge = bridge((kind.equals("spy") ? "aeron-spy:" : "") + channel + " --json");
+        final Publication first = aeron.addExclusivePublication(channel, streamId);
+        final Publication second = aeron.addExclusivePublication(channel, streamId);
+        for (int i = 0; i < 400; i++) {
+            offer(first, PlainAeron.message(1_000 + i));
+            offer(second, PlainAeron.message(2_000 + i));
+        }
+        offer(first, "");
+        if (kind.equals("udp")) {
+            bridge.waitFor(() -> count(journal) == 801);
+        }
+        assertTrue(terminate(bridge).out().endsWith("\"next\":801,\"gaps\":0}\n"), bridge.out());
+        final List<String> written = read(journal);
+        assertEquals(
+                messages(1_000, 1_400),
+                written.stream().filter(text -> text.startsWith("1")).toList());
+        assertEquals(
+                messages(2_000, 2_400),
+                written.stream().filter(text -> text.startsWith("2")).toList());
+    }
+
+    @Test
+    void shouldReportOnlyWhatAnotherSubscriberHasPassed() throws Exception {
+        final Subscription other = aeron.addSubscription(IPC, streamId);
+        final Publication publication = aeron.addExclusivePublication(IPC + "|session-id=7", streamId);
+        offer(publication, "tea");
+        terminate(bridge(IPC));
+        assertEquals(
+                "0 bytes in 0 messages written, the next has number 1\n",
+                terminate(bridge(IPC)).out());
+        offer(publication, "milk");
+        Polling.until(() -> other.poll((_, _, _, _) -> {}, 2) == 2);
+        offer(publication, "rice");
+        final CommandRun run = terminate(bridge(IPC + " --json"));
+        assertTrue(guide().contains("\n" + run.err().lines().toList().getLast() + "\n"), run::toString);
+        assertTrue(run.out().contains("\"session\":7,\"from\":64,\"to\":128,\"next\":1}"), run::toString);
+        assertEquals(List.of("tea", "rice"), read(journal));
+
+        final byte[] marks = Files.readAllBytes(journal.resolve(SessionFile.NAME));
+        marks[42] ^= 1;
+        Files.write(journal.resolve(SessionFile.NAME), marks);
+        offer(publication, "salt");
+        final String errors = terminate(bridge(IPC)).err();
+        assertTrue(errors.contains("was damaged") && errors.contains("started before the bridge joined"), errors);
+        assertEquals(List.of("tea", "rice", "rice", "salt"), read(journal));
+    }
+
+    @Test
+    void shouldReportAnUnfinishedMessageAndARevokedSession() throws Exception {
+        final Forked bridge = bridge(IPC);
+        try (Publication dying = aeron.addPublication(IPC, streamId)) {
+            offer(dying, "tea");
+            final BufferClaim claim = new BufferClaim();
+            assertEquals(128, dying.tryClaim(32, claim));
+            claim.flags(FrameDescriptor.BEGIN_FRAG_FLAG).commit();
+            assertEquals(192, dying.tryClaim(32, claim));
+            // The publication of a killed process stays open for seconds, in which the driver sees the bridge reach the
+            // claim.
+            final CountersReader counters = aeron.countersReader();
+            bridge.waitFor(() -> IntStream.rangeClosed(0, counters.maxCounterId())
+                    .anyMatch(id -> counters.getCounterReferenceId(id) == dying.registrationId()
+                            && counters.getCounterTypeId(id) == AeronCounters.DRIVER_SUBSCRIBER_POSITION_TYPE_ID
+                            && counters.getCounterValue(id) == 128));
+            aeron.addPublication(IPC, -streamId).close();
+        }
+        awaitError(bridge, "from position 64 to 192, before message 1: the publisher did not finish a message");
+
+        final ExclusivePublication revoked = aeron.addExclusivePublication(IPC, streamId);
+        Polling.until(() -> revoked.tryClaim(32, new BufferClaim()) > 0);
+        offer(revoked, "milk");
+        revoked.revoke();
+        awaitError(bridge, "from position 0 to 128, before message 1: the session ended before");
+        assertEquals(
+                "3 bytes in 1 message written, the next has number 1; 2 gaps reported\n",
+                terminate(bridge).out());
+    }
+
+    @Test
+    void shouldLeaveALongMessageForTheNextBridge() throws Exception {
+        final Forked bridge = bridge(IPC + " --max-length 2k");
+        final Publication publication = aeron.addPublication(IPC, streamId);
+        offer(publication, "tea");
+        offer(publication, "x".repeat(2_049));
+        assertEquals(1, bridge.outcome().exitCode());
+        assertTrue(bridge.err().contains("is longer than 2048 bytes"), bridge.err());
+        assertFalse(terminate(bridge(IPC)).err().contains("gap"));
+        assertEquals(List.of("tea", "x".repeat(2_049)), read(journal));
+    }
+
+    @Test
+    void shouldHoldThePublisherOnAFullDiskAndContinueInsideTheBatchAfterAKill() throws Exception {
+        assumeTrue(SmallDisk.mount(folder, "size=8m"), "skipped: this user cannot mount a small disk");
+        try {
+            final Path filler = Files.write(folder.resolve("filler"), new byte[7 << 20]);
+            final Publication publication = aeron.addPublication("aeron:ipc?term-length=4m", streamId);
+            final Subscription early = aeron.addSubscription(IPC, streamId);
+            int count = 0;
+            while (publication.position() < 2 << 20) {
+                offer(publication, PlainAeron.message(count++));
+            }
+            early.close();
+            final Forked bridge = bridge(IPC);
+            awaitError(bridge, "the disk is full");
+            assertEquals(Publication.BACK_PRESSURED, publication.offer(bytes("tea")));
+            kill(bridge);
+            assertTrue(count(journal) > 0);
+            Files.delete(filler);
+            final List<String> expected = new ArrayList<>(messages(0, count));
+            CommandRun.withInput(bytes("pipe").byteArray(), "link", "write", journal.toString(), "--lines");
+            expected.add((int) count(journal) - 1, "pipe");
+            final Forked next = bridge(IPC);
+            next.waitFor(() -> count(journal) >= expected.size());
+            assertFalse(terminate(next).err().contains("gap"), next.err());
+            assertEquals(expected, read(journal));
+        } finally {
+            SmallDisk.unmount(folder);
+        }
+    }
+}
