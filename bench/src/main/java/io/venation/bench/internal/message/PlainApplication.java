@@ -27,7 +27,8 @@ public final class PlainApplication {
     static final int TERM_LENGTH = 16 << 20;
 
     private static final int BATCH_COUNT = 1_024;
-    private static final long STALL_NS = TimeUnit.MINUTES.toNanos(1);
+    /** The wait for the first message includes the start of the link, which is slow on a busy machine. */
+    private static final long STALL_NS = TimeUnit.MINUTES.toNanos(3);
 
     private final Payload payload = new Payload(Payload.TYPICAL_LENGTH);
     private final IdleStrategy idle = sleeping();
@@ -92,7 +93,7 @@ public final class PlainApplication {
             if (workCount > 0) {
                 progressNs = System.nanoTime();
             } else if (System.nanoTime() - progressNs > STALL_NS) {
-                throw new CommandFailure("waited a minute for message " + count
+                throw new CommandFailure("waited three minutes for message " + count
                         + ". Check the free space in --dir, stop other programs, and try again");
             }
             idle.idle(workCount);
