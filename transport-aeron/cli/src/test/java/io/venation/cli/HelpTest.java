@@ -66,6 +66,8 @@ class HelpTest {
                     VenationMain.describe().parseArgs(example.split(" ")).subcommand();
             final String scenario = parsed.matchedPositionalValue(0, "");
             assertTrue(run("try").out().contains(": venation try " + scenario + "\n"), example);
+        } else if (example.startsWith("driver ")) { // would not end; DriverCommandTest runs it
+            assertTrue(VenationMain.describe().parseArgs(example.split(" ")).hasSubcommand(), example);
         } else if (!example.contains(":409")) {
             final String line = example.replaceAll(" >.*", "")
                     .replaceAll("(?<= )/(srv|tmp|mnt)/", folder + "/")

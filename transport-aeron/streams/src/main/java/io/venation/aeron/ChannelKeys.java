@@ -135,7 +135,7 @@ public final class ChannelKeys {
                         + (isGroup(uri)
                                 ? GROUP_REFUSAL
                                 : ": has no keys, so other machines could read and change the stream."
-                                        + " Encrypt the channel, on a plane with its own driver, or set isOpen to true in a closed network"));
+                                        + " Encrypt it with EncryptedSender and EncryptedReceiver, or set isOpen to true in a closed network"));
     }
 
     static boolean hasKeys(final ChannelUri uri) {

@@ -231,6 +231,10 @@ public final class EmbeddedDriver implements AutoCloseable {
         return aeron.countersReader().getCounterValue(AeronCounters.SYSTEM_COUNTER_ID_INVALID_PACKETS);
     }
 
+    StreamGates gates() {
+        return driver.guard.gates();
+    }
+
     /** Closes client and driver, and removes the directory. */
     @Override
     public void close() {

@@ -79,8 +79,7 @@ public final class EncryptedReceiver implements AutoCloseable {
                 streamId,
                 StreamNotice.OPEN_MESSAGES,
                 () -> plane.addMessageSubscription(channel, streamId),
-                MessageSubscription::channel,
-                MessageSubscription::isClosed);
+                MessageSubscription::aeronSubscription);
     }
 
     /**
@@ -95,8 +94,7 @@ public final class EncryptedReceiver implements AutoCloseable {
                 streamId,
                 StreamNotice.OPEN_MESSAGES,
                 () -> plane.addMessageSubscription(channel, streamId, losses),
-                MessageSubscription::channel,
-                MessageSubscription::isClosed);
+                MessageSubscription::aeronSubscription);
     }
 
     /**
@@ -110,8 +108,7 @@ public final class EncryptedReceiver implements AutoCloseable {
                 streamId,
                 StreamNotice.OPEN_FRAMES,
                 () -> plane.addSubscription(channel, streamId),
-                FrameSubscription::channel,
-                FrameSubscription::isClosed);
+                FrameSubscription::aeronSubscription);
     }
 
     /**

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemNanoClock;
 
@@ -96,7 +97,11 @@ public final class EncryptedSender implements AutoCloseable {
      * @throws IOException if this node lacks the permission {@code publish:ID}, the receiver lacks the subscription, or UDP is blocked.
      */
     public MessagePublication addMessagePublication(final int streamId) throws IOException {
-        return add(StreamNotice.OPEN_MESSAGES, streamId, plane::addMessagePublication);
+        return add(
+                StreamNotice.OPEN_MESSAGES,
+                streamId,
+                plane::addMessagePublication,
+                MessagePublication::aeronPublication);
     }
 
     /**
@@ -107,11 +112,15 @@ public final class EncryptedSender implements AutoCloseable {
      * @throws IOException as {@link #addMessagePublication} does.
      */
     public FramePublication addPublication(final int streamId) throws IOException {
-        return add(StreamNotice.OPEN_FRAMES, streamId, plane::addPublication);
+        return add(StreamNotice.OPEN_FRAMES, streamId, plane::addPublication, FramePublication::aeronPublication);
     }
 
     private synchronized <T extends AutoCloseable> T add(
-            final int type, final int streamId, final BiFunction<String, Integer, T> opener) throws IOException {
+            final int type,
+            final int streamId,
+            final BiFunction<String, Integer, T> opener,
+            final Function<T, ExclusivePublication> publicationOf)
+            throws IOException {
         streams.values().removeIf(old -> old.publication.isClosed() && old.isRead());
         final int sessionId = random.nextInt();
         final Outbound stream = new Outbound(new StreamNotice(type, streamId, sessionId, StreamNotice.NO_IMAGE, ""));
@@ -124,7 +133,7 @@ public final class EncryptedSender implements AutoCloseable {
             final T opened = opener.apply(
                     ChannelKeys.sendTo(address.channel() + "|session-id=" + sessionId, connection.peer), streamId);
             stream.owner = opened;
-            final ExclusivePublication publication = SessionLookup.publication(plane.aeron(), streamId, sessionId);
+            final ExclusivePublication publication = publicationOf.apply(opened);
             await(
                     stream,
                     () -> stream.last.position() >= 0 && publication.isConnected() && publication.positionLimit() > 0,

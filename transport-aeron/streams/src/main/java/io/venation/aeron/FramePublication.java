@@ -485,6 +485,10 @@ public final class FramePublication implements AutoCloseable {
         return counters;
     }
 
+    ExclusivePublication aeronPublication() {
+        return publication;
+    }
+
     /** Returns the position that the readers must reach, also after {@link #close}; 0 if there are no readers. */
     long endPosition() {
         return isConnected() ? position() : closedPosition;

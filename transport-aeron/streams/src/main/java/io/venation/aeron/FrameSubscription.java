@@ -249,6 +249,10 @@ public final class FrameSubscription implements AutoCloseable {
         return counters;
     }
 
+    Subscription aeronSubscription() {
+        return subscription;
+    }
+
     /** Closes the stream. Frames that were not polled are lost. */
     @Override
     public void close() {

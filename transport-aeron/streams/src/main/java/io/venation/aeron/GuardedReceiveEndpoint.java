@@ -514,6 +514,15 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         if (peer != null && isBetweenNodes && !mayBegin(peer.node(), header.streamId())) {
             return; // the sender repeats the announcement, because nodes learn of changes at different times
         }
+        if (peer != null && !guard.gates().admits(peer, header.streamId(), header.sessionId())) {
+            if (image == null) { // otherwise the sender only repeats its announcement
+                context.systemCounters()
+                        .get(SystemCounterDescriptor.INVALID_PACKETS)
+                        .increment();
+                refuse(source, peer.node() + " may not begin stream " + header.streamId());
+            }
+            return;
+        }
         final String refusal = guard.memory().refusal(source.getAddress(), header.termLength());
         if (refusal == null && image == null && !TermMemory.hasRoom(context, header.termLength())) {
             // If Aeron fails to create an image, it ignores that stream for good. After this refusal, the sender tries

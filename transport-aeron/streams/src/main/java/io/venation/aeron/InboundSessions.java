@@ -1,10 +1,10 @@
 package io.venation.aeron;
 
 import io.aeron.Image;
+import io.aeron.Subscription;
 import io.venation.security.DatagramPeer;
 import io.venation.security.KeyDirectory;
 import io.venation.security.Permission;
-import io.venation.security.internal.StreamGates;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -30,7 +29,7 @@ final class InboundSessions {
     private static final long MEMORY_NS = TimeUnit.MINUTES.toNanos(1);
 
     /** A subscription. The type is that of the requests that it accepts. */
-    private record Target(int type, String channel, AutoCloseable subscription, BooleanSupplier isClosed) {}
+    private record Target(int type, AutoCloseable owner, Subscription subscription) {}
 
     private final LatticePlane plane;
     private final KeyDirectory keys;
@@ -45,7 +44,7 @@ final class InboundSessions {
     InboundSessions(final LatticePlane plane, final KeyDirectory keys) {
         this.plane = plane;
         this.keys = keys;
-        gates = plane.keys().gates();
+        gates = plane.driver().gates();
     }
 
     /** Guards a stream id, and then opens its subscription. */
@@ -53,21 +52,20 @@ final class InboundSessions {
             final int streamId,
             final int type,
             final Supplier<T> opener,
-            final Function<T, String> channel,
-            final Predicate<T> hasClosed) {
+            final Function<T, Subscription> subscription) {
         if (isClosed) {
             throw new IllegalStateException("the receiver is closed");
         }
         final Target old = targets.get(streamId);
         if (old == null
                 ? !gates.add(streamId, (peer, sessionId) -> admits(peer, streamId, sessionId))
-                : !old.isClosed.getAsBoolean()) {
+                : !old.subscription.isClosed()) {
             throw new IllegalStateException(
                     "streamId=" + streamId + ": has an encrypted subscription on this plane. Choose another id");
         }
         try {
             final T opened = opener.get();
-            targets.put(streamId, new Target(type, channel.apply(opened), opened, () -> hasClosed.test(opened)));
+            targets.put(streamId, new Target(type, opened, subscription.apply(opened)));
             return opened;
         } catch (final RuntimeException e) {
             targets.remove(streamId);
@@ -102,7 +100,7 @@ final class InboundSessions {
 
     private synchronized StreamNotice open(final DatagramPeer peer, final StreamNotice request) {
         final Target target = targets.get(request.streamId());
-        if (target == null || target.isClosed.getAsBoolean()) {
+        if (target == null || target.subscription.isClosed()) {
             return request.with(
                     StreamNotice.ABSENT,
                     StreamNotice.NO_IMAGE,
@@ -131,8 +129,7 @@ final class InboundSessions {
             return refuse(request, "has restarted, or has given up stream " + request.streamId() + ". Connect again");
         }
         if (session.image == null && !session.hasEnded()) {
-            session.image =
-                    SessionLookup.image(plane.aeron(), session.target.channel, request.streamId(), request.sessionId());
+            session.image = session.target.subscription.imageBySessionId(request.sessionId());
         }
         return session.status();
     }
@@ -188,7 +185,7 @@ final class InboundSessions {
     /** Closes the subscriptions. The sessions keep their positions. */
     synchronized void close() {
         isClosed = true;
-        targets.values().forEach(target -> CloseHelper.quietClose(target.subscription));
+        targets.values().forEach(target -> CloseHelper.quietClose(target.owner));
         targets.keySet().forEach(gates::remove);
         targets.clear();
     }
@@ -214,7 +211,7 @@ final class InboundSessions {
         }
 
         boolean hasEnded() {
-            return target.isClosed.getAsBoolean() || (image != null && image.isClosed());
+            return target.subscription.isClosed() || (image != null && image.isClosed());
         }
 
         StreamNotice status() {
@@ -226,7 +223,7 @@ final class InboundSessions {
             return request.with(
                     StreamNotice.ENDED,
                     position,
-                    target.isClosed.getAsBoolean()
+                    target.subscription.isClosed()
                             ? "has closed stream " + request.streamId() + ". Connect again when it listens"
                             : "has given up stream " + request.streamId()
                                     + ", because no datagrams arrived. Connect again");

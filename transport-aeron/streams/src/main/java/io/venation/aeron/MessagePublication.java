@@ -135,6 +135,10 @@ public final class MessagePublication implements MessagePublisher, AutoCloseable
         return counters;
     }
 
+    ExclusivePublication aeronPublication() {
+        return publication;
+    }
+
     /** Returns the stream position that the readers must reach after {@link #close}; 0 if there were no readers. */
     long closedPosition() {
         return closedPosition;

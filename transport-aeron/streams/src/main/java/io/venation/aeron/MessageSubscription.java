@@ -1,5 +1,6 @@
 package io.venation.aeron;
 
+import io.aeron.Subscription;
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.venation.message.ControlledMessageHandler;
 import io.venation.message.MessageHandler;
@@ -146,6 +147,10 @@ public final class MessageSubscription implements AutoCloseable {
     /** Returns the live counters of the frames. Any thread may read them. */
     public SubscriptionCounters counters() {
         return frames.counters();
+    }
+
+    Subscription aeronSubscription() {
+        return frames.aeronSubscription();
     }
 
     /** Closes the stream. Messages that were not polled are lost. */

@@ -50,6 +50,7 @@ final class ReceiveGuard implements ReceiveChannelEndpointSupplier, CongestionCo
     /** The lines of all images from other machines. The driver's conductor changes the list. */
     private final List<ImageLine> lines = new CopyOnWriteArrayList<>();
 
+    private final StreamGates gates = new StreamGates();
     private final AtomicLong setupCount = new AtomicLong();
 
     private long refusedCount;
@@ -80,6 +81,10 @@ final class ReceiveGuard implements ReceiveChannelEndpointSupplier, CongestionCo
 
     NetworkPaths paths() {
         return paths;
+    }
+
+    StreamGates gates() {
+        return gates;
     }
 
     ReceiveMemory memory() {

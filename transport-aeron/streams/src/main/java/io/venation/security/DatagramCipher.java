@@ -171,7 +171,7 @@ public final class DatagramCipher {
 
     /**
      * Decrypts adjacent datagrams of one length. It ends before a datagram that is forged or repeated, or that does not have the next
-     * counter, or that begins a stream without permission. No position or limit changes.
+     * counter. No position or limit changes.
      *
      * @param datagrams      direct and little-endian.
      * @param offset         of the first datagram.
@@ -193,12 +193,9 @@ public final class DatagramCipher {
         final boolean fits = plainLength >= 0 && (long) plainLength * count <= contents.limit() - contentsOffset;
         final ReceiveKey key =
                 fits ? keys.receiveKey(datagrams.getInt(offset + DatagramLayout.KEY_NUMBER_OFFSET)) : null;
-        final int genuineCount = key == null || !belongsHere(key)
+        final int acceptedCount = key == null || !belongsHere(key)
                 ? 0
                 : key.decrypt(datagrams, offset, plainLength, count, contents, contentsOffset);
-        final int acceptedCount = genuineCount == 0
-                ? 0
-                : keys.gates().admit(key.peer(), contents, contentsOffset, plainLength, genuineCount);
         if (acceptedCount == 0) {
             refusals.increment();
         } else {

@@ -1,6 +1,5 @@
 package io.venation.security;
 
-import io.venation.security.internal.StreamGates;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
@@ -24,8 +23,6 @@ public final class DatagramKeys {
     private final Map<Integer, DatagramPeer> peers = new HashMap<>();
     /** The peers to which this process can send, by node. If a node has several, see {@link #prefer}. */
     private final Map<String, DatagramPeer> nodes = new ConcurrentHashMap<>();
-
-    private final StreamGates gates = new StreamGates();
 
     private int lastPeerId;
     private int lastNumber;
@@ -257,11 +254,6 @@ public final class DatagramKeys {
         if (peers.get(peer.id()) != peer) {
             throw new IllegalStateException("peer " + peer.id() + " was removed");
         }
-    }
-
-    /** Returns the streams that only some peers may begin. This method is internal to Venation. */
-    public StreamGates gates() {
-        return gates;
     }
 
     /** Returns the key with a number, or null. Called by the driver's threads. */

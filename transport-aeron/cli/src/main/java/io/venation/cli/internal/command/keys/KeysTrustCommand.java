@@ -28,6 +28,7 @@ import picocli.CommandLine.Spec;
             "  store-write   write to the served store",
             "  member        take part in the network as a node",
             "  operate       control the node: venation node status, tell and remove",
+            "  publish:ID    send on the encrypted stream with this id",
             "",
             "Example:",
             "  venation keys trust site-a $ID --allow read:orders,send:/srv/inbox"

@@ -1,0 +1,36 @@
+package io.venation.aeron;
+
+import io.venation.security.DatagramPeer;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Limits which peers may begin a stream. The keys of a peer are valid at all sockets of a driver, so without a gate, the sink of a link
+ * could send on a stream of the application. The driver accepts the data of a stream only from the peer that has begun it. Thread-safe.
+ */
+final class StreamGates {
+    /** Decides about the Aeron sessions of one stream id. */
+    @FunctionalInterface
+    interface Gate {
+        /** Returns whether a peer may begin a session. The driver calls this method, so it must not wait. */
+        boolean admits(DatagramPeer peer, int sessionId);
+    }
+
+    private final Map<Integer, Gate> gates = new ConcurrentHashMap<>();
+
+    /** Guards a stream id at all encrypted sockets. Returns false if it has a gate already. */
+    boolean add(final int streamId, final Gate gate) {
+        return gates.putIfAbsent(streamId, gate) == null;
+    }
+
+    /** Removes the gate of a stream id. */
+    void remove(final int streamId) {
+        gates.remove(streamId);
+    }
+
+    /** Returns whether a peer may begin a session. A stream id without a gate admits all peers. */
+    boolean admits(final DatagramPeer peer, final int streamId, final int sessionId) {
+        final Gate gate = gates.get(streamId);
+        return gate == null || gate.admits(peer, sessionId);
+    }
+}
