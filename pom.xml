@@ -48,9 +48,6 @@
     <!-- of the jar on a module path; "native", from the file's name, is no valid name -->
     <module.name>io.venation.${project.artifactId}</module.name>
     <venation.root>${maven.multiModuleProjectDirectory}</venation.root>
-    <agrona.version>2.4.1</agrona.version>
-    <!-- CommitGuard uses private fields of aeron-cluster -->
-    <aeron.version>1.51.0</aeron.version>
     <chronicle.version>2026.4</chronicle.version>
     <sbe.version>1.38.1</sbe.version>
     <jmh.version>1.37</jmh.version>
@@ -87,41 +84,13 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- our modules, and Chronicle Bytes for the store -->
+      <!-- our modules, Aeron, Agrona, and Chronicle Bytes for the store -->
       <dependency>
         <groupId>io.venation</groupId>
         <artifactId>bom</artifactId>
         <version>${project.version}</version>
         <type>pom</type>
         <scope>import</scope>
-      </dependency>
-      <!-- off-heap buffers, ring buffers, agents and idle strategies -->
-      <dependency>
-        <groupId>org.agrona</groupId>
-        <artifactId>agrona</artifactId>
-        <version>${agrona.version}</version>
-      </dependency>
-      <!-- the transport; client and driver apart because aeron-all bundles an unrelocated Agrona -->
-      <dependency>
-        <groupId>io.aeron</groupId>
-        <artifactId>aeron-client</artifactId>
-        <version>${aeron.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.aeron</groupId>
-        <artifactId>aeron-driver</artifactId>
-        <version>${aeron.version}</version>
-      </dependency>
-      <!-- order the commands of the ledger, elect its leader and keep its log -->
-      <dependency>
-        <groupId>io.aeron</groupId>
-        <artifactId>aeron-archive</artifactId>
-        <version>${aeron.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.aeron</groupId>
-        <artifactId>aeron-cluster</artifactId>
-        <version>${aeron.version}</version>
       </dependency>
       <!-- generates the layout codecs at build time; nothing of it is needed at run time -->
       <dependency>

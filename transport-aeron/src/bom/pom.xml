@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The versions of our modules and of the libraries that they need only for some features. Applications import this list.
+<!-- The versions of our modules, Aeron, Agrona and Chronicle. Applications import this list, and so does our build.
      It has no parent, because a list inherits everything that its parent manages. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
@@ -17,6 +17,11 @@
       <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+
+  <properties>
+    <!-- the driver and the ledger use private fields of this version -->
+    <aeron.version>1.51.0</aeron.version>
+  </properties>
 
   <dependencyManagement>
     <dependencies>
@@ -80,11 +85,54 @@
         <artifactId>transport-aeron-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <!-- the ledger of a network. An application that uses it adds this library. The parent's aeron.version must be the same. -->
+      <!-- off-heap buffers, ring buffers, agents and idle strategies -->
+      <dependency>
+        <groupId>org.agrona</groupId>
+        <artifactId>agrona</artifactId>
+        <version>2.4.1</version>
+      </dependency>
+      <!-- the transport -->
+      <dependency>
+        <groupId>io.aeron</groupId>
+        <artifactId>aeron-annotations</artifactId>
+        <version>${aeron.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.aeron</groupId>
+        <artifactId>aeron-client</artifactId>
+        <version>${aeron.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.aeron</groupId>
+        <artifactId>aeron-driver</artifactId>
+        <version>${aeron.version}</version>
+      </dependency>
+      <!-- order the commands of the ledger, elect its leader and keep its log -->
+      <dependency>
+        <groupId>io.aeron</groupId>
+        <artifactId>aeron-archive</artifactId>
+        <version>${aeron.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.aeron</groupId>
         <artifactId>aeron-cluster</artifactId>
-        <version>1.51.0</version>
+        <version>${aeron.version}</version>
+      </dependency>
+      <!-- Only applications use these. aeron-all bundles an unrelocated Agrona. -->
+      <dependency>
+        <groupId>io.aeron</groupId>
+        <artifactId>aeron-agent</artifactId>
+        <version>${aeron.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.aeron</groupId>
+        <artifactId>aeron-all</artifactId>
+        <version>${aeron.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.aeron</groupId>
+        <artifactId>aeron-samples</artifactId>
+        <version>${aeron.version}</version>
       </dependency>
       <!-- the store's journal: a growing file in mapped memory. An application that opens a store adds this library. -->
       <dependency>
