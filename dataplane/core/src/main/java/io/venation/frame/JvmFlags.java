@@ -1,5 +1,7 @@
 package io.venation.frame;
 
+import io.venation.internal.MissingFlagsException;
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import net.openhft.chronicle.core.Jvm;
@@ -7,7 +9,7 @@ import org.agrona.UnsafeApi;
 
 /**
  * Checks the JVM flags that Agrona and Chronicle need. Without them, both libraries fail late and with long stack
- * traces. The file {@code .config/jvm.options} in the repository lists all flags, including those that only prevent
+ * traces. The page {@code docs/reference/jvm-flags.md} lists all flags, including those that only prevent
  * warnings or make kernels faster.
  */
 public final class JvmFlags {
@@ -45,24 +47,35 @@ public final class JvmFlags {
 
     private static List<String> missingForAgrona() {
         final List<String> missing = new ArrayList<>();
-        requireOpen("jdk.internal.misc", UnsafeApi.class, missing);
+        if (!JDK.isExported("jdk.internal.misc", UnsafeApi.class.getModule())) { // --add-exports is enough too
+            requireOpen("jdk.internal.misc", UnsafeApi.class, missing);
+        }
         return missing;
     }
 
     private static void addMissingForChronicle(final List<String> missing) {
         requireOpen("sun.nio.ch", Jvm.class, missing);
-        requireOpen("java.lang", Jvm.class, missing);
-        requireOpen("java.lang.reflect", Jvm.class, missing);
-        requireOpen("java.nio", Jvm.class, missing);
-        requireOpen("java.nio.channels.spi", Jvm.class, missing);
-        if (!JDK.isExported("jdk.internal.ref", Jvm.class.getModule())) {
-            missing.add("--add-exports=java.base/jdk.internal.ref=" + name(Jvm.class.getModule()));
+        requireOpen("java.lang.reflect", Jvm.class, missing); // with this, Chronicle opens all other members itself
+        requireUnsafe(missing);
+    }
+
+    /** Tries a memory access method, because the default of the flag depends on the version of the JDK. */
+    private static void requireUnsafe(final List<String> missing) {
+        try {
+            final Class<?> unsafe = Class.forName("sun.misc.Unsafe");
+            final Field instance = unsafe.getDeclaredField("theUnsafe");
+            instance.setAccessible(true);
+            unsafe.getMethod("arrayBaseOffset", Class.class).invoke(instance.get(null), byte[].class);
+        } catch (final ClassNotFoundException e) {
+            missing.add("--add-modules=jdk.unsupported");
+        } catch (final ReflectiveOperationException e) {
+            missing.add("--sun-misc-unsafe-memory-access=allow");
         }
     }
 
     private static void refuse(final List<String> missing) {
         if (!missing.isEmpty()) {
-            throw new IllegalStateException("JVM flags are missing, start java with: " + String.join(" ", missing));
+            throw new MissingFlagsException(missing);
         }
     }
 

@@ -6,6 +6,7 @@ import io.venation.cli.internal.process.ArgumentText;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.OsError;
 import io.venation.hashing.Kernels;
+import io.venation.internal.MissingFlagsException;
 import io.venation.nativehash.ProcessDirectory;
 import io.venation.tuning.Profile;
 import java.io.IOException;
@@ -255,6 +256,7 @@ public final class VenationMain implements Runnable {
     private static String describe(final Throwable e) {
         return switch (e) {
             case CommandFailure failure -> failure.getMessage();
+            case MissingFlagsException failure -> failure.getMessage();
             case UncheckedIOException unchecked -> describe(unchecked.getCause());
             case ExecutionException task when task.getCause() != null -> describe(task.getCause());
             case FileSystemException failure -> OsError.of(failure.getFile(), failure);
