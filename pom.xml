@@ -53,6 +53,7 @@
     <jmh.version>1.37</jmh.version>
     <ratis.version>3.3.0</ratis.version>
     <jcstress.version>0.16</jcstress.version>
+    <test.flags>@${venation.root}/.config/jvm.options @${venation.root}/.config/command.options</test.flags>
     <!-- Number of JVMs that run tests at the same time. The second number is for transport-aeron. Profile jdk25 raises both. -->
     <test.processes>1</test.processes>
     <test.transport.processes>1</test.transport.processes>
@@ -368,7 +369,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.6</version>
           <configuration>
-            <argLine>@${venation.root}/.config/jvm.options ${test.options} ${test.pages} ${test.module.options} -ea</argLine>
+            <argLine>${test.flags} ${test.options} ${test.pages} ${test.module.options} -ea</argLine>
             <forkCount>${test.processes}</forkCount>
             <!-- the same order on each machine; in bench, the longest class is then among the first -->
             <runOrder>alphabetical</runOrder>

@@ -76,7 +76,7 @@
                     <include>**/VectorFrameKernelsTest.java</include>
                     <include>**/VectorBlake3Test.java</include>
                   </includes>
-                  <argLine>@${venation.root}/.config/jvm.options -Xcheck:jni -ea -XX:MaxVectorSize=32</argLine>
+                  <argLine>${test.flags} -Xcheck:jni -ea -XX:MaxVectorSize=32</argLine>
                   <systemPropertyVariables>
                     <venation.vector.bits.max>256</venation.vector.bits.max>
                   </systemPropertyVariables>
@@ -92,7 +92,7 @@
                     <include>**/VectorFrameKernelsTest.java</include>
                     <include>**/VectorBlake3Test.java</include>
                   </includes>
-                  <argLine>@${venation.root}/.config/jvm.options -Xcheck:jni -ea -XX:MaxVectorSize=16</argLine>
+                  <argLine>${test.flags} -Xcheck:jni -ea -XX:MaxVectorSize=16</argLine>
                   <systemPropertyVariables>
                     <venation.vector.bits.max>128</venation.vector.bits.max>
                   </systemPropertyVariables>

@@ -115,7 +115,7 @@
                 <argument>${project.basedir}/src/build/java/BuildProduct.java</argument>
                 <argument>${project.build.directory}/lib</argument>
                 <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
-                <argument>${venation.root}/.config/jvm.options</argument>
+                <argument>${venation.root}/.config</argument>
                 <argument>${project.build.outputTimestamp}</argument>
               </arguments>
             </configuration>

@@ -26,7 +26,7 @@ import java.util.zip.ZipOutputStream;
  * Builds the directory {@code lib}, from which the launcher runs the command: the jars of the class path, the native
  * libraries, the JVM flags, and {@code build}, a file with an identifier of this build.
  *
- * <p>Arguments: the directory, the jar of this module, the file with the JVM flags, and the time of all files. The
+ * <p>Arguments: the directory, the jar of this module, the folder with the JVM flags, and the time of all files. The
  * launcher's cache of classes is valid while the times of the jars stay the same, so equal jars must have equal times.
  */
 final class BuildProduct {
@@ -63,7 +63,10 @@ final class BuildProduct {
         // the launcher adds the incubator module only if a command needs it, because the JVM prints a warning
         product.write(
                 "jvm.options",
-                Files.readString(Path.of(args[2])).replace(INCUBATOR + "\n", "").getBytes());
+                Files.readString(Path.of(args[2], "jvm.options"))
+                        .replace(INCUBATOR + "\n", "")
+                        .getBytes());
+        product.write("command.options", Files.readAllBytes(Path.of(args[2], "command.options")));
         product.write("build", "%08x%n".formatted(product.build.getValue()).getBytes());
         product.deleteOthers();
     }

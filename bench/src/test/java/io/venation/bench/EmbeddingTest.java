@@ -39,10 +39,10 @@ class EmbeddingTest {
     private static final String CLASS_PATH =
             System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     private static final Pattern FLAG = Pattern.compile("--add-\\S+=java\\.base/\\S+");
-    /** Jars that a store and a plane need. The JVM refuses them if two have the same package. */
+    /** Jars that a store, a plane and a node need. The JVM refuses them if two have the same package. */
     private static final Pattern NEEDED = Pattern.compile(
             ".*/(native|hashing|dataplane|tuning|transport-aeron)/target/[^/]*|.*/(agrona|aeron-|slf4j-api"
-                    + "|chronicle-core|chronicle-bytes|posix|jnr-|jffi|jna|asm)[^/]*\\.jar");
+                    + "|bcprov|chronicle-core|chronicle-bytes|posix|jnr-|jffi|jna|asm)[^/]*\\.jar");
 
     @TempDir
     private Path folder;
@@ -140,13 +140,18 @@ class EmbeddingTest {
     /** The JVM also refuses to start if two of the modules have the same package. */
     @Test
     void shouldWorkWithTheNestedModules() throws Exception {
+        assertWorksWithModules(nestedModules());
+    }
+
+    /** Returns the jars of the nested modules and their libraries. */
+    static List<String> nestedModules() {
         final List<String> modules = new ArrayList<>(Arrays.stream(CLASS_PATH.split(File.pathSeparator))
                 .filter(NEEDED.asMatchPredicate())
                 .toList());
         assertTrue(modules.removeAll(List.of(jar("dataplane"), jar("transport-aeron"))), modules::toString);
         Stream.of("core", "store", "protocols").forEach(name -> modules.add(jar("dataplane/" + name)));
         Stream.of("streams", "replication", "node", "cli").forEach(name -> modules.add(jar("transport-aeron/" + name)));
-        assertWorksWithModules(modules);
+        return modules;
     }
 
     private static String jar(final String module) {

@@ -94,6 +94,7 @@ final class ReadmeTest {
         final Process help = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "@" + ROOT.resolve(".config/jvm.options"),
+                        "@" + ROOT.resolve(".config/command.options"),
                         "-cp",
                         System.getProperty("java.class.path"),
                         "io.venation.cli.VenationMain",

@@ -66,8 +66,14 @@ final class TestLauncher {
     }
 
     private static List<String> java(final Path flags, final String classPath, final String... words) {
-        final List<String> command =
-                new ArrayList<>(List.of(JAVA, "@" + flags, FAST_COMPILER, FEW_COUNTERS, "-cp", classPath));
+        final List<String> command = new ArrayList<>(List.of(
+                JAVA,
+                "@" + flags,
+                "@" + flags.resolveSibling("command.options"),
+                FAST_COMPILER,
+                FEW_COUNTERS,
+                "-cp",
+                classPath));
         if (System.getProperty("os.name").equals("Linux")) {
             command.addAll(List.of("-XX:+UseTransparentHugePages", "-Xlog:pagesize=off:stderr"));
         }

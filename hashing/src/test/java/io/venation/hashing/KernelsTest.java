@@ -38,6 +38,7 @@ final class KernelsTest {
         final Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "@" + Path.of(System.getProperty("venation.root"), ".config/jvm.options"),
+                        "@" + Path.of(System.getProperty("venation.root"), ".config/command.options"),
                         "-XX:TieredStopAtLevel=1",
                         "-Dvenation.native.library=/no/such/library.so",
                         "-cp",

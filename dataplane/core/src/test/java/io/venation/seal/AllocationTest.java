@@ -56,6 +56,7 @@ class AllocationTest {
         final List<String> command = List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@" + Path.of(System.getProperty("venation.root"), ".config", "jvm.options"),
+                "@" + Path.of(System.getProperty("venation.root"), ".config", "command.options"),
                 "-cp",
                 System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
                 VectorKernels.class.getName());

@@ -126,6 +126,7 @@ class KilledProcessTest {
         final List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@" + Path.of(System.getProperty("venation.root"), ".config", "jvm.options"),
+                "@" + Path.of(System.getProperty("venation.root"), ".config", "command.options"),
                 "-XX:TieredStopAtLevel=1",
                 "-ea",
                 "-cp",

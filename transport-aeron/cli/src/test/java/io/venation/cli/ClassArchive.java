@@ -25,7 +25,7 @@ import org.agrona.IoUtil;
  */
 final class ClassArchive {
     private static final Path ROOT = Path.of(System.getProperty("venation.root"));
-    private static final Path FLAGS = ROOT.resolve(".config/jvm.options");
+    private static final Path FLAGS = ROOT.resolve(".config");
     private static final String CONVERTER =
             ROOT.resolve("transport-aeron/src/build/java/BuildProduct.java").toString();
     private static final Pattern CONVERTED = Pattern.compile("/(picocli-\\d|bcprov-)[^/]*\\.jar$");
@@ -81,7 +81,8 @@ final class ClassArchive {
         final Path cache = directory.resolve("classes.aot");
         final Path content = Files.createDirectories(directory.resolve("content"));
         Files.writeString(content.resolve("file"), "content");
-        final String flags = Files.readString(FLAGS);
+        final String flags =
+                Files.readString(FLAGS.resolve("jvm.options")) + Files.readString(FLAGS.resolve("command.options"));
         final List<String> options = new ArrayList<>();
         // With an incubator module, the JVM uses only a part of the cache.
         options.add("@"

@@ -117,6 +117,7 @@ class LauncherTest {
                 String.join(
                         "\n",
                         jdk + "/bin/java",
+                        "@" + root + "/transport-aeron/target/lib/command.options",
                         "@" + root + "/transport-aeron/target/lib/jvm.options",
                         "--add-modules=jdk.incubator.vector",
                         "-Dvenation.launcher=" + root + "/venation",
