@@ -13,7 +13,7 @@ fail() {
 
 # Prints the files below the modules' folders `target` that match a pattern. Modules can be nested.
 built() {
-    git ls-files --cached --others --exclude-standard '*/pom.xml' | while read -r pom; do
+    git ls-files --cached --others --exclude-standard '*/pom.xml' ':!docs' | while read -r pom; do
         compgen -G "${pom%pom.xml}target/$1" || :
     done
 }

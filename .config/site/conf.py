@@ -31,7 +31,9 @@ def add_navigation(app: Sphinx, page: str, source: list[str]) -> None:
             pages = [f"docs/{name}" for name in re.findall(r"]\((.*?)\.md\)", section)]
             source[0] += toctree(":caption: " + section.splitlines()[0], pages)
     elif re.fullmatch("docs/.*/README", page):
-        source[0] += toctree(":glob:", ["*"])
+        folder = pathlib.Path(app.srcdir, page).parent
+        files = sorted({*folder.glob("*.md"), *folder.glob("*/README.md")} - {folder / "README.md"})
+        source[0] += toctree("", [str(file.relative_to(folder).with_suffix("")) for file in files])
     elif page.startswith(".github/"):
         source[0] = "---\norphan: true\n---\n" + source[0]
 
