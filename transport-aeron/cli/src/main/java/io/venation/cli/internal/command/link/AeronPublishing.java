@@ -88,13 +88,10 @@ final class AeronPublishing {
                 consumer.commit(); // otherwise a restart could continue before the fork, without the error
             }
             throw e;
+        } finally {
+            reportUnconfirmed();
         }
         commit();
-        if (confirmed() < reader.next()) {
-            command.console()
-                    .error("the messages from " + confirmed() + " to " + (reader.next() - 1)
-                            + " are published, but the subscribers may not have read them");
-        }
         if (refusedLength > 0) {
             throw tooLong(refusedLength);
         }
@@ -103,6 +100,14 @@ final class AeronPublishing {
                     + ": the publication has reached its last position. Continue at message " + confirmed());
         }
         return obstacle;
+    }
+
+    private void reportUnconfirmed() {
+        if (confirmed() < reader.next()) {
+            command.console()
+                    .error("the messages from " + confirmed() + " to " + (reader.next() - 1)
+                            + " are published, but the subscribers may not have read them");
+        }
     }
 
     private boolean open(final DriverConnection driver) {

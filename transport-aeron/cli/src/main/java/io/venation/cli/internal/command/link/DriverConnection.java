@@ -51,7 +51,11 @@ final class DriverConnection implements AutoCloseable {
                 throw new CommandFailure(stream.directory()
                         + ": no Aeron media driver runs here. Start it, or give its directory with --aeron-dir");
             }
-        } catch (final IOException | AeronException | IllegalArgumentException | IndexOutOfBoundsException e) {
+        } catch (final IOException
+                | AeronException
+                | IllegalArgumentException
+                | IllegalStateException
+                | IndexOutOfBoundsException e) {
             throw unusable(stream, e);
         }
     }
@@ -102,10 +106,16 @@ final class DriverConnection implements AutoCloseable {
                     hasConnected = true;
                     return resource;
                 }
-            } catch (final RegistrationException | IllegalArgumentException | IllegalStateException e) {
-                throw new CommandFailure(
-                        stream.name() + ": the media driver refuses it (" + text(e) + "). Check the channel", e);
-            } catch (final IOException | AeronException e) {
+            } catch (final IOException
+                    | AeronException
+                    | IllegalArgumentException
+                    | IllegalStateException
+                    | IndexOutOfBoundsException e) {
+                // Without a client, the cause can be a new driver that replaces its files.
+                if (aeron != null && isRefusal(e)) {
+                    throw new CommandFailure(
+                            stream.name() + ": the media driver refuses it (" + text(e) + "). Check the channel", e);
+                }
                 close();
                 if (!hasConnected) {
                     throw unusable(stream, e);
@@ -113,6 +123,11 @@ final class DriverConnection implements AutoCloseable {
             }
         } while (Signals.pause(RETRY_NS));
         return null;
+    }
+
+    private static boolean isRefusal(final Exception cause) {
+        return cause instanceof RegistrationException
+                || !(cause instanceof IOException || cause instanceof AeronException);
     }
 
     private boolean connect() throws IOException {

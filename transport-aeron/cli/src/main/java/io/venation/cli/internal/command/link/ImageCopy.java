@@ -100,8 +100,8 @@ final class ImageCopy {
                 sessions.store(mark);
             }
         } else if (messageLength != NO_MESSAGE && System.nanoTime() - releasedNs >= UNFINISHED_NS) {
-            release(readPosition); // the driver passes the claim of a dead publisher only if a subscriber has reached
-            // it
+            // The driver passes the claim of a dead publisher only if a subscriber has reached it.
+            release(readPosition);
         }
         return readPosition != startPosition;
     }

@@ -2,6 +2,9 @@ package io.venation.cli.internal.command.link;
 
 import io.aeron.Image;
 import io.venation.cli.internal.text.Amount;
+import io.venation.journal.JournalControl;
+import io.venation.journal.TakeOver;
+import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.agrona.CloseHelper;
 
@@ -28,14 +32,23 @@ final class SessionFile implements AutoCloseable {
     private static final int RESERVED_COUNT = 256;
 
     private final Path path;
+    private final long generation;
+    private final UUID takeOver;
     private final FileChannel file;
     private final List<SessionMark> marks = new ArrayList<>();
     private final ByteBuffer bytes =
             ByteBuffer.allocateDirect(SessionMark.LENGTH).order(ByteOrder.LITTLE_ENDIAN);
     private final CRC32C checksum = new CRC32C();
 
-    private SessionFile(final Path path) throws IOException {
-        this.path = path;
+    private SessionFile(final Path directory) throws IOException {
+        path = directory.resolve(NAME);
+        try (JournalControl control = JournalControl.open(directory)) {
+            generation = control.generation();
+        }
+        final List<TakeOver> takeOvers = TakeOver.list(directory);
+        takeOver = takeOvers.isEmpty()
+                ? SessionMark.NO_TAKE_OVER
+                : takeOvers.getLast().id();
         if (!Files.exists(path)) {
             final ByteBuffer empty = ByteBuffer.allocate(RESERVED_COUNT * SessionMark.LENGTH);
             while (empty.hasRemaining()) {
@@ -48,7 +61,7 @@ final class SessionFile implements AutoCloseable {
 
     /** Opens or creates the file, and adjusts its marks to a journal with this many messages. */
     static SessionFile open(final Path directory, final long messageCount, final GapReporter gaps) throws IOException {
-        final SessionFile sessions = new SessionFile(directory.resolve(NAME));
+        final SessionFile sessions = new SessionFile(directory);
         try {
             sessions.recover(messageCount, gaps);
             return sessions;
@@ -72,7 +85,8 @@ final class SessionFile implements AutoCloseable {
         for (int i = 0; i < slotCount; i++) {
             final SessionMark mark = new SessionMark(i);
             StoreFiles.read(file, bytes.clear(), (long) i * SessionMark.LENGTH);
-            if (!bytes.hasRemaining() && bytes.getInt(0) == checksum()) {
+            if (!bytes.hasRemaining() && bytes.getInt(SessionMark.CHECKSUM_OFFSET) == checksum()) {
+                requireVersion();
                 mark.read(bytes);
             } else {
                 isDamaged = true;
@@ -83,15 +97,38 @@ final class SessionFile implements AutoCloseable {
         if (isDamaged) {
             gaps.possibleGap(messageCount, path + " was damaged, so messages can be missing or repeat");
         }
-        if (writtenCount > messageCount) {
+        if (dropForeignBatches()) {
             gaps.possibleGap(
-                    messageCount,
-                    "the journal had " + Amount.messages(writtenCount) + " before a loss of power or a rewind");
+                    messageCount, "the journal has followed another site, so messages can be missing or repeat");
+        } else if (writtenCount > messageCount) {
+            gaps.possibleGap(
+                    messageCount, "the journal had " + Amount.messages(writtenCount) + " before a loss of power");
         }
         for (final SessionMark mark : marks) {
             mark.recover(messageCount);
             store(mark);
         }
+    }
+
+    private void requireVersion() throws StoreException {
+        final int version = Byte.toUnsignedInt(bytes.get(SessionMark.VERSION_OFFSET));
+        if (version != SessionMark.VERSION) {
+            throw new StoreException(
+                    path, "has format version " + version + ". This program reads only version " + SessionMark.VERSION);
+        }
+    }
+
+    /** After a failback, the numbers of a batch can belong to messages of another site. Returns whether a mark is in doubt. */
+    private boolean dropForeignBatches() {
+        boolean isInDoubt = false;
+        for (final SessionMark mark : marks) {
+            final boolean hasForeignBatch = mark.batchEnd > mark.batchFirst && !mark.takeOver.equals(takeOver);
+            if (mark.state != SessionMark.FREE && (mark.generation != generation || hasForeignBatch)) {
+                mark.batchEnd = mark.batchFirst;
+                isInDoubt = true;
+            }
+        }
+        return isInDoubt;
     }
 
     /** Returns the mark of an image. A session that the journal does not know has position 0. The caller stores the mark. */
@@ -169,13 +206,16 @@ final class SessionFile implements AutoCloseable {
     }
 
     private ByteBuffer encode(final SessionMark mark) {
+        mark.generation = generation;
+        mark.takeOver = takeOver;
         mark.write(bytes.clear());
-        return bytes.putInt(0, checksum()).clear();
+        return bytes.putInt(SessionMark.CHECKSUM_OFFSET, checksum()).clear();
     }
 
     private int checksum() {
         checksum.reset();
-        checksum.update(bytes.clear().position(Integer.BYTES));
+        checksum.update(bytes.clear().limit(SessionMark.CHECKSUM_OFFSET));
+        bytes.clear();
         return (int) checksum.getValue();
     }
 

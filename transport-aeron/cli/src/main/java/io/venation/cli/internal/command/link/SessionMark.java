@@ -1,24 +1,20 @@
 package io.venation.cli.internal.command.link;
 
 import java.nio.ByteBuffer;
+import java.util.UUID;
 
 /**
  * Tells how much of one Aeron session is in the journal: all up to a position, and a count of further messages.
  *
  * <p>The bridge stores the mark before it offers a batch. After a kill, the length of the journal thus tells how many messages of that
- * batch were written. The fields are little-endian:
- *
- * <pre>
- *    0  CRC-32C of the bytes from 4 to 127     32  correlation id of the image u64
- *    4  state u32                              40  position u64
- *    8  stream id u32                          48  further messages u64
- *   12  session id u32                         56  messages that the journal had at least u64
- *   16  initial term id u32                    64  number of the batch's first message u64
- *   24  start of the driver in ms u64          72  number after its last message u64
- * </pre>
+ * batch were written. {@code docs/reference/formats/aeron-sessions.md} has the layout.
  */
 final class SessionMark {
     static final int LENGTH = 128;
+    static final int VERSION = 1;
+    static final int VERSION_OFFSET = 3;
+    static final int CHECKSUM_OFFSET = LENGTH - Integer.BYTES;
+    static final UUID NO_TAKE_OVER = new UUID(0, 0);
     /** The slot is unused. */
     static final int FREE = 0;
     /** The session can have more messages. */
@@ -27,6 +23,8 @@ final class SessionMark {
     static final int LOST = 2;
     /** The session has ended. Until all subscribers have read it, the driver can offer it again. */
     static final int ENDED = 3;
+
+    private static final int MAGIC = 'V' | 'A' << 8 | 'S' << 16 | VERSION << 24;
 
     final int slotIndex;
     int state;
@@ -40,6 +38,8 @@ final class SessionMark {
     long journalCount;
     long batchFirst;
     long batchEnd;
+    long generation;
+    UUID takeOver = NO_TAKE_OVER;
     /** Whether an image uses the mark now. It is not stored. */
     boolean isJoined;
 
@@ -66,10 +66,13 @@ final class SessionMark {
         journalCount = bytes.getLong(56);
         batchFirst = bytes.getLong(64);
         batchEnd = bytes.getLong(72);
+        generation = bytes.getLong(80);
+        takeOver = new UUID(bytes.getLong(88), bytes.getLong(96));
     }
 
     void write(final ByteBuffer bytes) {
-        bytes.putInt(4, state)
+        bytes.putInt(0, MAGIC)
+                .putInt(4, state)
                 .putInt(8, streamId)
                 .putInt(12, sessionId)
                 .putInt(16, initialTermId)
@@ -79,6 +82,9 @@ final class SessionMark {
                 .putLong(48, furtherCount)
                 .putLong(56, journalCount)
                 .putLong(64, batchFirst)
-                .putLong(72, batchEnd);
+                .putLong(72, batchEnd)
+                .putLong(80, generation)
+                .putLong(88, takeOver.getMostSignificantBits())
+                .putLong(96, takeOver.getLeastSignificantBits());
     }
 }

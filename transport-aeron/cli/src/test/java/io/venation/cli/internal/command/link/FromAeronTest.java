@@ -7,6 +7,7 @@ import static io.venation.cli.internal.command.link.BridgeProcesses.kill;
 import static io.venation.cli.internal.command.link.BridgeProcesses.messages;
 import static io.venation.cli.internal.command.link.BridgeProcesses.read;
 import static io.venation.cli.internal.command.link.BridgeProcesses.terminate;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,12 +24,18 @@ import io.venation.aeron.FreePort;
 import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
 import io.venation.cli.Polling;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersReader;
 import org.junit.jupiter.api.Test;
@@ -100,6 +107,74 @@ final class FromAeronTest extends StockDriverTest {
         final String errors = terminate(bridge(IPC)).err();
         assertTrue(errors.contains("was damaged") && errors.contains("started before the bridge joined"), errors);
         assertEquals(List.of("tea", "rice", "rice", "salt"), read(journal));
+    }
+
+    private static CommandRun append(final Path directory, final String line) {
+        return CommandRun.withInput(
+                bytes(line).byteArray(), "link", "write", directory.toString(), "--lines", "--take-over");
+    }
+
+    /** Uses the offsets of the format's page. */
+    private byte[] editFirstMark(final Consumer<ByteBuffer> edit) throws IOException {
+        final byte[] marks = Files.readAllBytes(journal.resolve(SessionFile.NAME));
+        final ByteBuffer mark = ByteBuffer.wrap(marks).order(ByteOrder.LITTLE_ENDIAN);
+        assertEquals("VAS", new String(marks, 0, 3, StandardCharsets.US_ASCII));
+        edit.accept(mark);
+        final CRC32C checksum = new CRC32C();
+        checksum.update(marks, 0, 124);
+        mark.putInt(124, (int) checksum.getValue());
+        Files.write(journal.resolve(SessionFile.NAME), marks);
+        return marks;
+    }
+
+    private void replicate(final Path from, final Path to) throws Exception {
+        final String address = "127.0.0.1:" + FreePort.find();
+        final Forked source = processes.start("link", "source", from.toString(), "--listen", address);
+        final Forked sink = processes.serve("link", "sink", address, to.toString(), "--rewind");
+        final List<String> expected = read(from);
+        sink.waitFor(() -> read(to).equals(expected));
+        terminate(sink);
+        terminate(source);
+    }
+
+    @Test
+    void shouldNotCountTheMessagesOfAnotherSiteAfterAFailback() throws Exception {
+        final Publication publication = aeron.addExclusivePublication(IPC, streamId);
+        final Forked first = bridge(IPC);
+        offer(publication, "tea");
+        first.waitFor(() -> count(journal) == 1);
+        terminate(first);
+        editFirstMark(mark -> mark.putLong(72, Long.MAX_VALUE)); // as a kill at the start of a batch leaves it
+        final Path standby = folder.resolve("standby");
+        replicate(journal, standby);
+        assertEquals(0, append(standby, "rice").exitCode());
+        replicate(standby, journal);
+
+        final Forked second = bridge(IPC + " --take-over");
+        offer(publication, "milk");
+        offer(publication, "salt");
+        second.waitFor(() -> read(journal).contains("salt"));
+        assertEquals(List.of("tea", "rice", "milk", "salt"), read(journal));
+        assertTrue(terminate(second).err().contains("has followed another site"), second.err());
+        assertEquals("", append(journal, "oil").err());
+        editFirstMark(mark -> mark.putLong(80, mark.getLong(80) + 1));
+        assertTrue(append(journal, "oil").err().contains("has followed another site"));
+    }
+
+    @Test
+    void shouldRepairATornFileOfSessionsAndRefuseALaterVersion() throws Exception {
+        terminate(bridge(IPC));
+        final Path file = journal.resolve(SessionFile.NAME);
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 200));
+        assertTrue(append(journal, "tea").err().contains("was damaged"));
+        assertEquals("", append(journal, "milk").err());
+
+        final byte[] later = editFirstMark(mark -> mark.put(3, (byte) 2));
+        final CommandRun run = append(journal, "rice");
+        assertEquals(1, run.exitCode());
+        assertTrue(run.err().contains("has format version 2"), run::toString);
+        assertArrayEquals(later, Files.readAllBytes(file));
+        assertEquals(List.of("tea", "milk"), read(journal));
     }
 
     @Test

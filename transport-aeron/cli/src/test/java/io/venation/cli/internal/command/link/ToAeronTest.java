@@ -17,6 +17,7 @@ import io.venation.cli.Polling;
 import io.venation.link.LinkConsumer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -87,6 +88,18 @@ final class ToAeronTest extends StockDriverTest {
             consumer.messages();
             assertThrows(IllegalArgumentException.class, () -> consumer.commit(6));
         }
+    }
+
+    @Test
+    void shouldNameTheUnreadMessagesIfTheJournalFails() throws Exception {
+        write(messages(0, 5));
+        aeron.addSubscription(IPC, streamId);
+        final Subscription fast = aeron.addSubscription(IPC, streamId);
+        final Forked bridge = bridge(IPC + " --follow");
+        receive(fast, 5);
+        Files.move(journal, folder.resolve("moved"));
+        assertEquals(1, bridge.outcome().exitCode());
+        assertTrue(bridge.err().contains("from 0 to 4 are published, but"), bridge.err());
     }
 
     @Test
