@@ -153,6 +153,7 @@ public final class LinkEnd implements AutoCloseable {
                 () -> SessionEndpoint.to(remote.host(), remote.port(), end.settings.mtuLength())
                         .of(remote.node()),
                 copies.stream().map(end::logged).toList());
+        sink.onStop(end::fail);
         return end.start(sink, () -> {}, sink::catchUp);
     }
 
@@ -192,6 +193,13 @@ public final class LinkEnd implements AutoCloseable {
                         own.log().andThen(this::log)));
     }
 
+    /** Records the end of the link, or of one of its streams. */
+    private void fail(final Throwable cause) {
+        failure = cause;
+        waits.forEach(waiting -> waiting.done.countDown());
+        settings.errorHandler().onError(cause);
+    }
+
     private void log(final String event) {
         lastEvent = PrintableText.of(event);
         LOGGER.info("{}", lastEvent);
@@ -210,8 +218,7 @@ public final class LinkEnd implements AutoCloseable {
                 }
                 lastTurns.run();
             } catch (final Throwable t) {
-                failure = t;
-                settings.errorHandler().onError(t);
+                fail(t);
             } finally {
                 stopped.complete(null);
                 waits.forEach(waiting -> waiting.done.countDown());

@@ -104,6 +104,8 @@ public final class LinkSink implements Agent, AutoCloseable {
     /** Null between two connections. */
     private SinkSession link;
 
+    private Consumer<Exception> onStop = _ -> {};
+
     private long connectedMs;
     private long checkedNs;
     private long retainedNs;
@@ -230,8 +232,14 @@ public final class LinkSink implements Agent, AutoCloseable {
                 }
                 streams.remove(i).close();
                 stream.report(failure.getMessage() + ". This stream has stopped");
+                onStop.accept(failure);
             }
         }
+    }
+
+    /** Sets the handler for a stream that stops while others continue. */
+    void onStop(final Consumer<Exception> handler) {
+        onStop = handler;
     }
 
     private int connect() {

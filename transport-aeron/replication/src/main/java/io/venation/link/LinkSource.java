@@ -211,7 +211,7 @@ public final class LinkSource implements Agent, AutoCloseable {
         final LongSupplier backlog = backlog(false);
         return () -> backlog.getAsLong() == 0
                 && streams.stream()
-                        .allMatch(stream -> stream.control.peers().stream().anyMatch(PeerStatus::isStreaming));
+                        .allMatch(stream -> stream.control.peers().stream().anyMatch(stream::streamsTo));
     }
 
     /** Returns a function that counts how many of the frames written so far are missing at the connected sinks, or at all sinks. */
@@ -226,7 +226,7 @@ public final class LinkSource implements Agent, AutoCloseable {
                     frameCount += ends[i];
                 }
                 for (final PeerStatus sink : sinks) {
-                    if (includesAbsent || sink.isStreaming()) {
+                    if (includesAbsent || streams.get(i).streamsTo(sink)) {
                         frameCount += Math.clamp(ends[i] - sink.durable(), 0, ends[i]);
                     }
                 }

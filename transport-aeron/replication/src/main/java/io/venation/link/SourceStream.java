@@ -186,6 +186,11 @@ final class SourceStream implements AutoCloseable {
         sinks.remove(sink, lane);
     }
 
+    /** Returns whether a peer of the journal is a connected sink. At a relay, the peers include its own source. */
+    boolean streamsTo(final PeerStatus peer) {
+        return peer.isStreaming() && sinks.containsKey(peer.name());
+    }
+
     Map<String, PeerStatus> sites() {
         return sites;
     }

@@ -2,6 +2,7 @@ package io.venation.link;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,6 +17,8 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.Retention;
 import io.venation.message.MessageHandler;
 import io.venation.security.KeyDirectory;
+import io.venation.session.SessionContext;
+import io.venation.session.SessionEndpoint;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -226,6 +229,41 @@ final class LinkEndTest {
             sink.awaitCaughtUp(TIMEOUT);
             assertEquals(List.of("tea"), read(ordersB));
             assertEquals(List.of("4"), read(pricesB));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldNotCountTheSourceOfARelayAsItsSink() throws Exception {
+        write(ordersA, "tea");
+        try (LatticePlane a = launch();
+                LatticePlane b = launch();
+                LinkEnd _ = LinkEnd.source(a, siteA, addressA, ordersA);
+                LinkEnd sink = LinkEnd.sink(b, siteB, "site-a", ordersB)) {
+            sink.awaitCaughtUp(TIMEOUT);
+            try (LinkSource relay = new LinkSource(
+                    SessionContext.of(b.aeron(), Kernels.select()),
+                    SessionEndpoint.at("127.0.0.1", FreePort.find()),
+                    new LinkSource.Options(ordersB, Retention.ALL, 0, _ -> null, _ -> {}))) {
+                Turns.until(() -> relay.control().peer("site-a").isStreaming());
+                assertFalse(relay.catchUp().getAsBoolean());
+            }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldReportOneStoppedStreamOfSeveral() throws Exception {
+        siteA.trust("site-b", siteB.key().id(), "", "read:orders", "read:prices");
+        final Path pricesA = ordersA.resolveSibling("prices");
+        write(pricesA, "4");
+        write(ordersA, "tea");
+        write(ordersB, "milk");
+        try (LatticePlane plane = launch();
+                LinkEnd _ = LinkEnd.source(plane, siteA, addressA, ordersA, pricesA);
+                LinkEnd sink = LinkEnd.sink(plane, siteB, "site-a", ordersB, ordersB.resolveSibling("prices"))) {
+            Turns.until(() -> errors.toString().contains("has another history"));
+            assertTrue(failure(sink::requireOpen).contains("has another history"));
         }
     }
 
