@@ -27,6 +27,20 @@ final class AeronClients {
                 .errorHandler(errorHandler);
     }
 
+    /**
+     * Gives the application's client the linger time of {@link #context}, if it closes under an open plane.
+     *
+     * @return the id for {@link Aeron#removeCloseHandler(long)}.
+     */
+    static long delayUnmapping(final Aeron aeron) {
+        return aeron.addCloseHandler(() -> withoutInterrupt(() -> {
+            final long deadlineNs = System.nanoTime() + CLOSE_LINGER_NS;
+            while (System.nanoTime() - deadlineNs < 0) {
+                LockSupport.parkNanos(deadlineNs - System.nanoTime());
+            }
+        }));
+    }
+
     /** Runs a client and its driver once, each only if it has no thread. Returns the work count. */
     static int invoke(final Aeron aeron) {
         return invoke(aeron.context().driverAgentInvoker()) + invoke(aeron.conductorAgentInvoker());

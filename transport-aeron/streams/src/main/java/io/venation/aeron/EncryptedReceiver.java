@@ -123,8 +123,14 @@ public final class EncryptedReceiver implements AutoCloseable {
 
     private Connection accept() {
         final Connection connection = new Connection();
+        plane.driver().gates().confine(connection.peer);
         connections.put(connection.peer, connection);
         return connection;
+    }
+
+    /** Calls the handler on another thread, so that it can block or throw without stopping the checks or the listener. */
+    private void report(final String problem) {
+        Thread.startVirtualThread(() -> errors.onError(new IOException(problem)));
     }
 
     private void watch() {
@@ -133,7 +139,7 @@ public final class EncryptedReceiver implements AutoCloseable {
                 final String withdrawal = sessions.withdrawal(connection.peer);
                 if (withdrawal != null && connection.dismissal == null) {
                     connection.dismiss("has withdrawn a permission of this node. Its log has the remedy");
-                    errors.onError(new IOException(withdrawal));
+                    report(withdrawal);
                 }
                 for (final StreamNotice end : sessions.takeEnds(connection.peer)) {
                     Thread.startVirtualThread(() -> connection.trySend(end));
@@ -212,8 +218,9 @@ public final class EncryptedReceiver implements AutoCloseable {
         public void onEnd(final String reason, final boolean isTemporary) {
             super.onEnd(reason, isTemporary);
             connections.remove(peer);
-            if (reason != null) { // the caller has the lock of the listener
-                Thread.startVirtualThread(() -> errors.onError(new IOException(PrintableText.of(reason))));
+            plane.driver().gates().release(peer);
+            if (reason != null) {
+                report(PrintableText.of(reason));
             }
         }
     }

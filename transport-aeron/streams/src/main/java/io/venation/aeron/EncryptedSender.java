@@ -193,6 +193,7 @@ public final class EncryptedSender implements AutoCloseable {
 
     /**
      * Closes the publications, waits until the receiver has polled all their data, and ends the connection. Closing twice has no effect.
+     * A poll can take more messages than it delivers, so the receiver must poll until the result is 0.
      *
      * @throws IOException if data can be lost, because the receiver has ended, or has polled nothing for {@link
      *     PlaneContext#closeTimeoutNs()}. The sender is closed in this case too.

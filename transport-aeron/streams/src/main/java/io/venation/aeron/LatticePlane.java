@@ -53,6 +53,7 @@ public final class LatticePlane implements AutoCloseable {
     private final SendingThread sending;
     private final Metrics metrics;
     private final ChannelPolicy policy;
+    private final long closeHandlerId;
     private volatile boolean isClosed;
 
     private LatticePlane(final PlaneContext context, final EmbeddedDriver driver, final Aeron aeron) {
@@ -61,6 +62,7 @@ public final class LatticePlane implements AutoCloseable {
         this.aeron = aeron;
         sending = new SendingThread("venation-messages", context.errorHandler(), context.usesInvoker());
         policy = new ChannelPolicy(context.isOpen());
+        closeHandlerId = ownsClient() ? Aeron.NULL_VALUE : AeronClients.delayUnmapping(aeron);
         metrics = new Metrics(List.of(new CounterMetrics(aeron)));
     }
 
@@ -75,8 +77,8 @@ public final class LatticePlane implements AutoCloseable {
     }
 
     /**
-     * Starts a plane with its own media driver. In a {@linkplain PlaneContext#aeronDirectoryName() named directory}, the driver
-     * also serves other Aeron clients.
+     * Starts a plane with its own media driver. Its directory is private, unless the context {@linkplain
+     * PlaneContext#sharesDriver() shares the driver} with other Aeron clients.
      *
      * @param context settings, which this method checks and completes. Later changes have no effect on the plane.
      * @return the plane.
@@ -116,8 +118,7 @@ public final class LatticePlane implements AutoCloseable {
         }
         final Aeron.Context aeronContext =
                 AeronClients.context(context.errorHandler()).useConductorAgentInvoker(context.usesInvoker());
-        if (context.aeronDirectoryName() != null
-                && !context.aeronDirectoryName().isEmpty()) {
+        if (context.aeronDirectoryName() != null) {
             aeronContext.aeronDirectoryName(context.aeronDirectoryName());
         }
         return new LatticePlane(concluded, null, Aeron.connect(aeronContext));
@@ -414,6 +415,8 @@ public final class LatticePlane implements AutoCloseable {
         CloseHelper.quietCloseAll(publications);
         if (ownsClient()) {
             AeronClients.close(aeron);
+        } else {
+            aeron.removeCloseHandler(closeHandlerId);
         }
         CloseHelper.quietClose(driver);
     }

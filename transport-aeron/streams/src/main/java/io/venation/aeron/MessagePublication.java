@@ -14,6 +14,7 @@ import io.venation.message.internal.SendingThread;
 import io.venation.message.internal.StreamEnd;
 import io.venation.seal.FrameSealer;
 import io.venation.seal.internal.ShortFrames;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -145,7 +146,8 @@ public final class MessagePublication implements MessagePublisher, AutoCloseable
     }
 
     /**
-     * Sends the accepted messages, and closes the stream. Closing twice has no effect.
+     * Sends the accepted messages, and closes the stream. Closing twice has no effect. With {@link PlaneContext#usesInvoker()}, call
+     * this method on the thread of the duty cycle.
      *
      * @throws IllegalStateException if messages stay unsent, because all subscribers have left, or nothing could be sent for {@link
      *     PlaneContext#closeTimeoutNs()}. The stream is closed in this case too.
@@ -181,8 +183,8 @@ public final class MessagePublication implements MessagePublisher, AutoCloseable
                 progressNs = System.nanoTime();
             } else if (System.nanoTime() - progressNs >= context.closeTimeoutNs()) {
                 return;
-            } else {
-                AeronClients.await(aeron, FLUSH_PAUSE_NS);
+            } else if (!context.usesInvoker() || AeronClients.invoke(aeron) == 0) {
+                LockSupport.parkNanos(FLUSH_PAUSE_NS);
             }
         }
     }

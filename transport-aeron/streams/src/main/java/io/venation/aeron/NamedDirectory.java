@@ -14,9 +14,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,7 +26,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reserves a directory in which other clients find a driver. Aeron deletes the directory at the start of a driver, so this class refuses
@@ -59,18 +60,15 @@ final class NamedDirectory implements AutoCloseable {
 
     /** Reserves the directory of {@link PlaneContext#aeronDirectoryName()}. Returns null if the driver gets a private one. */
     static NamedDirectory of(final PlaneContext plane) throws IOException {
-        final String name = plane.aeronDirectoryName();
-        if (name != null) {
-            return name.isEmpty() ? null : reserve(Path.of(name));
-        }
-        final String inherited = System.getProperty(CommonContext.AERON_DIR_PROP_NAME, "");
-        try {
-            return inherited.isEmpty() ? null : reserve(Path.of(inherited));
-        } catch (final IOException e) { // the property can be meant for another driver of the application
-            LoggerFactory.getLogger(EmbeddedDriver.class)
-                    .warn("The driver uses a private directory instead of aeron.dir: {}", e.getMessage());
+        if (!plane.sharesDriver()) {
             return null;
         }
+        final String name =
+                Objects.requireNonNullElseGet(plane.aeronDirectoryName(), CommonContext::getAeronDirectoryName);
+        if (name.isEmpty()) {
+            throw new IllegalArgumentException("the name of the driver's directory must not be empty");
+        }
+        return reserve(Path.of(name));
     }
 
     private static NamedDirectory reserve(final Path name) throws IOException {
@@ -166,7 +164,7 @@ final class NamedDirectory implements AutoCloseable {
         return path;
     }
 
-    /** Makes a new directory private. One that this user had created gets its group and mode again. */
+    /** Makes the directory private, because terms contain decrypted data. If this user had limited it to a group, it stays so. */
     void onStarted() throws IOException {
         restoreAccess();
         ownHeader = controlHeader();
@@ -176,7 +174,9 @@ final class NamedDirectory implements AutoCloseable {
     private void restoreAccess() throws IOException {
         final PosixFileAttributeView view = Files.getFileAttributeView(path, PosixFileAttributeView.class);
         view.setPermissions(PosixFilePermissions.fromString("rwx------"));
-        if (original != null && original.owner().equals(view.getOwner())) {
+        if (original != null
+                && original.owner().equals(view.getOwner())
+                && !original.permissions().contains(PosixFilePermission.OTHERS_EXECUTE)) {
             view.setGroup(original.group());
             view.setPermissions(original.permissions());
         }

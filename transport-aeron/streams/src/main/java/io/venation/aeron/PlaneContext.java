@@ -26,6 +26,8 @@ import org.agrona.concurrent.SystemNanoClock;
 public sealed class PlaneContext implements Cloneable permits LatticePlane.Context {
     /** System property of {@link #aeronDirectoryName()}. */
     public static final String AERON_DIRECTORY_PROPERTY = "venation.aeron.dir";
+    /** System property of {@link #sharesDriver()}. */
+    public static final String SHARES_DRIVER_PROPERTY = "venation.driver.shared";
     /** System property of {@link #threadingMode()}. */
     public static final String THREADING_MODE_PROPERTY = "venation.threading.mode";
     /** System property of {@link #mtuLength()}. */
@@ -67,6 +69,7 @@ public sealed class PlaneContext implements Cloneable permits LatticePlane.Conte
     /** The name of the mode, because its type belongs to Aeron's driver. */
     private String threadingMode;
 
+    private boolean sharesDriver = Boolean.getBoolean(SHARES_DRIVER_PROPERTY);
     private Aeron aeron;
     /** Null for those of the system properties. */
     private LineOptions lineOptions;
@@ -190,12 +193,9 @@ public sealed class PlaneContext implements Cloneable permits LatticePlane.Conte
     }
 
     /**
-     * Returns the directory of the media driver.
+     * Returns the directory of the media driver, for {@link LatticePlane#connect} and for a {@linkplain #sharesDriver() shared} driver.
      *
-     * <p>{@link LatticePlane#launch} starts its driver there, and any Aeron client can connect to it. With null, it takes the system
-     * property {@code aeron.dir}, unless another driver runs there. Otherwise, or with an empty name, the directory is private.
-     *
-     * @return the directory, or null. For {@link LatticePlane#connect}, null or an empty name means Aeron's default.
+     * @return the directory, or null for the system property {@code aeron.dir}, and without that, Aeron's default.
      */
     public String aeronDirectoryName() {
         return aeronDirectoryName;
@@ -209,6 +209,27 @@ public sealed class PlaneContext implements Cloneable permits LatticePlane.Conte
      */
     public PlaneContext aeronDirectoryName(final String value) {
         aeronDirectoryName = value;
+        return this;
+    }
+
+    /**
+     * Returns whether {@link LatticePlane#launch} starts the application's driver, to which any Aeron client can connect. Otherwise the
+     * driver has a private directory, and leaves {@code aeron.dir} to another driver.
+     *
+     * @return true if it was set, or if {@link #aeronDirectoryName()} is.
+     */
+    public boolean sharesDriver() {
+        return sharesDriver || aeronDirectoryName != null;
+    }
+
+    /**
+     * Sets {@link #sharesDriver()}.
+     *
+     * @param value true to start the driver where stock clients look for it.
+     * @return this.
+     */
+    public PlaneContext sharesDriver(final boolean value) {
+        sharesDriver = value;
         return this;
     }
 

@@ -2,6 +2,7 @@ package io.venation.aeron;
 
 import io.venation.security.DatagramPeer;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -17,6 +18,16 @@ final class StreamGates {
     }
 
     private final Map<Integer, Gate> gates = new ConcurrentHashMap<>();
+    private final Set<DatagramPeer> confined = ConcurrentHashMap.newKeySet();
+
+    /** Lets a peer begin only streams that have a gate, until {@link #release}. */
+    void confine(final DatagramPeer peer) {
+        confined.add(peer);
+    }
+
+    void release(final DatagramPeer peer) {
+        confined.remove(peer);
+    }
 
     /** Guards a stream id at all encrypted sockets. Returns false if it has a gate already. */
     boolean add(final int streamId, final Gate gate) {
@@ -28,9 +39,9 @@ final class StreamGates {
         gates.remove(streamId);
     }
 
-    /** Returns whether a peer may begin a session. A stream id without a gate admits all peers. */
+    /** Returns whether a peer may begin a session. A stream id without a gate admits all peers that are not confined. */
     boolean admits(final DatagramPeer peer, final int streamId, final int sessionId) {
         final Gate gate = gates.get(streamId);
-        return gate == null || gate.admits(peer, sessionId);
+        return gate == null ? !confined.contains(peer) : gate.admits(peer, sessionId);
     }
 }

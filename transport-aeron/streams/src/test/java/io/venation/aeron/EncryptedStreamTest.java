@@ -198,6 +198,17 @@ final class EncryptedStreamTest {
     }
 
     @Test
+    void shouldKeepItsSendersFromOtherKeyedStreams() throws Exception {
+        final MessagePublication allowed = connect().addMessagePublication(10);
+        final MessageSubscription other =
+                receiving.addMessageSubscription(ChannelKeys.receive("aeron:udp?endpoint=" + address), 13);
+        final long refusedCount = EmbeddedDriver.refusedDatagrams(receiving.aeron());
+        sending.addMessagePublication(allowed.channel(), 13);
+        Turns.until(() -> other.isConnected() || EmbeddedDriver.refusedDatagrams(receiving.aeron()) > refusedCount + 2);
+        assertFalse(other.isConnected());
+    }
+
+    @Test
     void shouldNameTheEndThatLacksTrust() throws Exception {
         siteB.remove("site-a");
         assertFails("does not trust this node", this::connect);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs Venation's driver as the driver of an application. */
@@ -80,11 +81,12 @@ final class NamedDriverTest {
         assertArrayEquals(new String[0], folder.toFile().list());
     }
 
-    @Test
-    void shouldKeepADirectoryThatTheUserHasPrepared() throws Exception {
-        Files.setPosixFilePermissions(Files.createDirectory(directory), PosixFilePermissions.fromString("rwxrwx---"));
+    @ParameterizedTest
+    @CsvSource({"rwxrwx---, rwxrwx---", "rwxr-xr-x, rwx------"})
+    void shouldKeepAnExistingDirectoryFromOtherUsers(final String before, final String after) throws Exception {
+        Files.setPosixFilePermissions(Files.createDirectory(directory), PosixFilePermissions.fromString(before));
         launch().close();
-        assertEquals("rwxrwx---", mode());
+        assertEquals(after, mode());
         assertArrayEquals(new String[0], directory.toFile().list());
     }
 
@@ -110,14 +112,12 @@ final class NamedDriverTest {
     }
 
     @Test
-    void shouldTakeTheDirectoryOfAeronsPropertyIfItIsFree() throws Exception {
+    void shouldTakeTheDirectoryOfAeronsPropertyOnlyOnRequest() throws Exception {
         System.setProperty("aeron.dir", directory.toString());
-        try (LatticePlane unnamed = LatticePlane.launch(new PlaneContext().aeronDirectoryName(""));
-                LatticePlane first = LatticePlane.launch();
-                LatticePlane second = LatticePlane.launch()) {
+        try (LatticePlane unnamed = LatticePlane.launch();
+                LatticePlane shared = LatticePlane.launch(new PlaneContext().sharesDriver(true))) {
             assertNotEquals(directory, directoryOf(unnamed));
-            assertEquals(directory, directoryOf(first));
-            assertNotEquals(directory, directoryOf(second));
+            assertEquals(directory, directoryOf(shared));
         }
     }
 }

@@ -62,9 +62,6 @@ public final class DriverCommand implements VenationCommand {
     public Integer call() throws IOException {
         properties.forEach(this::setProperty);
         final String name = directory == null ? CommonContext.getAeronDirectoryName() : directory.toString();
-        if (name.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "--aeron-dir: must not be empty");
-        }
         Signals.defer();
         try (LatticePlane plane = LatticePlane.launch(new PlaneContext()
                 .aeronDirectoryName(name)
