@@ -2,9 +2,12 @@ package io.venation.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.venation.aeron.EncryptedReceiver;
+import io.venation.aeron.EncryptedSender;
 import io.venation.aeron.LatticePlane;
 import io.venation.aeron.MessagePublication;
 import io.venation.aeron.MessageSubscription;
+import io.venation.aeron.PlaneContext;
 import io.venation.graph.ReachableFrames;
 import io.venation.hashing.Blake3;
 import io.venation.hashing.Kernels;
@@ -16,6 +19,7 @@ import io.venation.ledger.OrderedMap;
 import io.venation.ledger.Outcome;
 import io.venation.link.Acknowledgement;
 import io.venation.link.LinkConsumer;
+import io.venation.link.LinkEnd;
 import io.venation.link.LinkMessageWriter;
 import io.venation.message.MessageHandler;
 import io.venation.message.MessageLimits;
@@ -24,12 +28,14 @@ import io.venation.object.ObjectWriter;
 import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
 import io.venation.ring.MessageRing;
+import io.venation.security.KeyDirectory;
 import io.venation.store.MappedFrameStore;
 import io.venation.store.StoreListener;
 import io.venation.store.StoreOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,8 +57,8 @@ final class ArtifactUses {
                 case "hashing" -> HexFormat.of().formatHex(Blake3.hasher().digest());
                 case "dataplane-core" -> ring();
                 case "dataplane-store" -> store(directory);
-                case "transport-aeron-streams" -> stream("aeron:udp?mtu=1408|endpoint=" + address);
-                case "transport-aeron-replication" -> journal(directory);
+                case "transport-aeron-streams" -> stream(keys(directory, address), address);
+                case "transport-aeron-replication" -> link(keys(directory, address), address, directory);
                 case "transport-aeron-node" -> ledger(directory, address);
                 default -> throw new IllegalArgumentException("no program uses " + artifact);
             };
@@ -76,30 +82,52 @@ final class ArtifactUses {
         return text.toString();
     }
 
-    private static String stream(final String channel) throws IOException {
+    /** Both ends use one key, which trusts itself. */
+    private static KeyDirectory keys(final Path directory, final String address) throws IOException {
+        final KeyDirectory keys = new KeyDirectory(directory.resolve("keys"));
+        keys.trust("self", keys.key().id(), address, "publish:1", "read:orders");
+        return keys;
+    }
+
+    private static LatticePlane plane() throws IOException {
+        return LatticePlane.launch(new PlaneContext().mtuLength(1_408));
+    }
+
+    private static String stream(final KeyDirectory keys, final String address) throws IOException {
         final StringBuilder text = new StringBuilder();
-        try (LatticePlane plane = LatticePlane.launch()) {
-            final MessageSubscription subscription = plane.addMessageSubscription(channel, 1);
-            final MessagePublication publication = plane.addMessagePublication(channel, 1);
+        try (LatticePlane here = plane();
+                LatticePlane there = plane();
+                EncryptedReceiver receiver = EncryptedReceiver.listen(there, keys, address);
+                EncryptedSender sender = EncryptedSender.connect(here, keys, "self")) {
+            final MessageSubscription subscription = receiver.addMessageSubscription(1);
+            final MessagePublication publication = sender.addMessagePublication(1);
             while (publication.offer(new UnsafeBuffer(TEXT), 0, TEXT.length) < 0) {
-                Thread.yield();
+                Thread.onSpinWait();
             }
             while (subscription.poll(into(text), 1) == 0) {
-                Thread.yield();
+                Thread.onSpinWait();
             }
         }
         return text.toString();
     }
 
-    private static String journal(final Path directory) throws IOException {
-        try (LinkMessageWriter writer =
-                LinkMessageWriter.open(directory, new Acknowledgement.Durable(), Retention.ALL)) {
+    private static String link(final KeyDirectory keys, final String address, final Path directory)
+            throws IOException, InterruptedException {
+        final Path orders = directory.resolve("orders");
+        final Path copy = directory.resolve("copy");
+        try (LinkMessageWriter writer = LinkMessageWriter.open(orders, new Acknowledgement.Durable(), Retention.ALL)) {
             while (writer.offer(new UnsafeBuffer(TEXT), 0, TEXT.length) < 0) {
-                Thread.yield();
+                Thread.onSpinWait();
             }
         }
+        try (LatticePlane here = plane();
+                LatticePlane there = plane();
+                LinkEnd _ = LinkEnd.source(here, keys, address, orders);
+                LinkEnd sink = LinkEnd.sink(there, keys, "self", copy)) {
+            sink.awaitCaughtUp(Duration.ofMinutes(2));
+        }
         final StringBuilder text = new StringBuilder();
-        try (LinkConsumer consumer = LinkConsumer.open(directory, "reader")) {
+        try (LinkConsumer consumer = LinkConsumer.open(copy, "reader")) {
             consumer.messages().poll(into(text), 1);
             consumer.commit();
         }

@@ -86,7 +86,7 @@ final class JvmFlagsTest {
 
     /** Aeron itself runs with these two flags. */
     @Test
-    void shouldStreamWithAnExportAndWithoutUnsafe() throws Exception {
+    void shouldStreamAndLinkWithAnExportAndWithoutUnsafe() throws Exception {
         use(
                 required(STREAMS).left(),
                 List.of(
