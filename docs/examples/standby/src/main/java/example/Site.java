@@ -81,7 +81,7 @@ record Site(String name, String address, KeyDirectory keys, Path journal) {
             long ticket;
             while ((ticket = writer.offer(message, 0, message.capacity(), deposit.number()))
                     == ResultCode.BACK_PRESSURED) {
-                Thread.yield();
+                Thread.onSpinWait();
             }
             if (ticket < 0) {
                 throw new IOException(deposit + " was refused with code " + ticket);
