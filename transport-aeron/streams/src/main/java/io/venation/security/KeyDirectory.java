@@ -50,7 +50,7 @@ public final class KeyDirectory {
     private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString("rwx------");
 
     /** The file {@link #TRUSTED} as it was last read. Each listener and each client reads it once a second. */
-    private record Listed(String text, TrustedNodes nodes) {}
+    private record Listed(ByteBuffer text, TrustedNodes nodes) {}
 
     private final Path path;
     private volatile Listed lastListed;
@@ -264,7 +264,7 @@ public final class KeyDirectory {
                             .getBytes(UTF_8));
             final TrustedNode line = nodes.find(id);
             if (line != null) {
-                write(TRUSTED, nodes.without(line.name()).text().getBytes(UTF_8));
+                write(TRUSTED, nodes.without(line.name()).bytes());
             }
             return line != null;
         });
@@ -278,6 +278,14 @@ public final class KeyDirectory {
         }
     }
 
+    private TrustedNodes parseTrusted(final byte[] file) throws IOException {
+        try {
+            return TrustedNodes.parse(file);
+        } catch (final IOException e) {
+            throw new IOException(path.resolve(TRUSTED) + ": " + e.getMessage(), e);
+        }
+    }
+
     /** Returns the nodes in the file. */
     private TrustedNodes listed() throws IOException {
         if (!exists(TRUSTED)) {
@@ -285,10 +293,10 @@ public final class KeyDirectory {
         }
         requirePrivate(path);
         try {
-            final String text = new String(Files.readAllBytes(path.resolve(TRUSTED)), UTF_8);
+            final ByteBuffer text = ByteBuffer.wrap(Files.readAllBytes(path.resolve(TRUSTED)));
             Listed last = lastListed;
             if (last == null || !last.text.equals(text)) {
-                last = new Listed(text, TrustedNodes.parse(text));
+                last = new Listed(text, parseTrusted(text.array()));
                 lastListed = last;
             }
             return last.nodes;
@@ -359,7 +367,7 @@ public final class KeyDirectory {
     public TrustedNodes changeTrusted(final UnaryOperator<TrustedNodes> change) throws IOException {
         return locked(() -> {
             final TrustedNodes changed = change.apply(listed().and(List.of(), refused()));
-            write(TRUSTED, changed.text().getBytes(UTF_8));
+            write(TRUSTED, changed.bytes());
             return changed;
         });
     }

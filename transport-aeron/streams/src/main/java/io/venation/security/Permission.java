@@ -5,10 +5,11 @@ import java.util.regex.Pattern;
 
 /**
  * Allows a node one kind of request. The printed form is {@code send:DIR}, {@code read:STREAM}, {@code store-read},
- * {@code store-write}, {@code member}, {@code operate} or {@code publish:ID}.
+ * {@code store-write}, {@code member}, {@code operate}, {@code publish:ID}, {@code delete:DIR},
+ * {@code owners:DIR} or {@code hard-links:DIR}. A directory with spaces is printed in double quotes.
  *
  * @param kind   of the request.
- * @param object a directory for {@link Kind#SEND}, the name of a stream for {@link Kind#READ}, a stream id for {@link
+ * @param object a directory for the kinds with DIR, the name of a stream for {@link Kind#READ}, a stream id for {@link
  *               Kind#PUBLISH}, otherwise empty.
  */
 public record Permission(Kind kind, String object) {
@@ -27,7 +28,13 @@ public record Permission(Kind kind, String object) {
         /** Control a node of a network. */
         OPERATE("operate"),
         /** Send on an encrypted stream of an application. */
-        PUBLISH("publish");
+        PUBLISH("publish"),
+        /** Delete files in a directory or below it, as part of a transfer. */
+        DELETE("delete"),
+        /** Set the owners of files that the node sends into a directory or below it. */
+        OWNERS("owners"),
+        /** Create hard links between files that the node sends into a directory or below it. */
+        HARD_LINKS("hard-links");
 
         private final String text;
 
@@ -37,28 +44,44 @@ public record Permission(Kind kind, String object) {
 
         /** Returns the printed form of a permission of this kind. */
         String text(final String object) {
+            if (hasDirectory() && SPACE.matcher(object).find() && !object.contains("\"")) {
+                return text + ":\"" + object + "\"";
+            }
             return hasObject() ? text + ":" + object : text;
         }
 
         private boolean hasObject() {
-            return this == SEND || this == READ || this == PUBLISH;
+            return hasDirectory() || this == READ || this == PUBLISH;
+        }
+
+        private boolean hasDirectory() {
+            return this == SEND || this == DELETE || this == OWNERS || this == HARD_LINKS;
         }
     }
 
     /** Spaces and commas separate the entries of the file. */
     private static final Pattern OBJECT = Pattern.compile("[^\\s,\\p{Cntrl}]+");
 
+    /** A directory with spaces needs quotes, so it cannot contain one. */
+    private static final Pattern DIRECTORY = Pattern.compile("/([^ ,\\p{Cntrl}]*|[^\",\\p{Cntrl}]*)");
+
+    private static final Pattern SPACE = Pattern.compile("\\h");
+
     /** Allows a node to take part in the network. */
     public static final Permission MEMBER = new Permission(Kind.MEMBER, "");
 
     /** Checks the object. */
     public Permission {
-        if (kind.hasObject() != OBJECT.matcher(object).matches()
-                || kind == Kind.SEND && !object.startsWith("/")
+        if (kind.hasObject()
+                        != (kind.hasDirectory() ? DIRECTORY : OBJECT)
+                                .matcher(object)
+                                .matches()
                 || (kind == Kind.PUBLISH && !isStreamId(object))) {
             throw new IllegalArgumentException(kind.text(object) + ": "
                     + switch (kind) {
-                        case SEND -> "must be send: and an absolute path without spaces and commas";
+                        case SEND, DELETE, OWNERS, HARD_LINKS ->
+                            "must be " + kind.text
+                                    + ": and an absolute path without commas, and not with both spaces and quotes";
                         case READ -> "must be read: and the name of a stream without spaces and commas";
                         case PUBLISH -> "must be publish: and a stream id, for example publish:10";
                         default -> "must be " + kind.text;
@@ -86,18 +109,39 @@ public record Permission(Kind kind, String object) {
         final String name = colon < 0 ? text : text.substring(0, colon);
         for (final Kind kind : Kind.values()) {
             if (kind.text.equals(name)) {
-                return new Permission(kind, colon < 0 ? "" : text.substring(colon + 1));
+                final String object = colon < 0 ? "" : text.substring(colon + 1);
+                return new Permission(kind, kind.hasDirectory() ? directory(object) : object);
             }
         }
-        throw new IllegalArgumentException(text
-                + ": must be send:DIR, read:STREAM, store-read, store-write, member or operate, separated by commas."
-                + " An encrypted stream needs publish:ID");
+        throw new IllegalArgumentException(
+                text
+                        + ": must be send:DIR, read:STREAM, store-read, store-write, member or operate, separated by commas."
+                        + " An encrypted stream needs publish:ID. Options of send need delete:DIR, owners:DIR or hard-links:DIR");
+    }
+
+    /** Without quotes, a space before the name of a permission can be a missing comma. */
+    private static String directory(final String text) {
+        final String directory = unquoted(text);
+        if (!directory.equals(text) || !text.contains(" ")) {
+            return directory;
+        }
+        for (final Kind kind : Kind.values()) {
+            if ((text + " ").contains(" " + kind.text + (kind.hasObject() ? ":" : " "))) {
+                throw new IllegalArgumentException(
+                        text + ": separate permissions with commas, or put the directory in double quotes");
+            }
+        }
+        return directory;
+    }
+
+    static String unquoted(final String text) {
+        return text.matches("\"[^\"]*\"|'[^']*'") ? text.substring(1, text.length() - 1) : text;
     }
 
     /** Returns whether this permission allows a request. */
     boolean covers(final Kind requestKind, final String requestObject) {
         return kind == requestKind
-                && (kind == Kind.SEND
+                && (kind.hasDirectory()
                         ? Path.of(requestObject)
                                 .normalize()
                                 .startsWith(Path.of(object).normalize())

@@ -1,8 +1,10 @@
 package io.venation.security;
 
+import io.venation.internal.TypedText;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,6 +23,13 @@ public record TrustedNode(String name, NodeId id, List<Permission> permissions, 
     private static final String NONE = "-";
     /** Text that means the same in a shell and in a list of permissions. A peer can choose the names of directories. */
     private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}_./:+=-]+");
+    /** A field ends at a space, unless the space is in quotes or follows a comma. */
+    private static final Pattern FIELD =
+            Pattern.compile("(?:(?:(?<!\\S)|(?<=,)|(?<=:)(?=./))(?:\"[^\"]*\"|'[^']*')|,\\h++(?!#)|\\S)++");
+    /** The name and the id, between any kind of spaces. In a directory, a no-break space is part of the name. */
+    private static final Pattern START = Pattern.compile("^(\\H++)\\h++(\\H++)\\h*+");
+
+    private static final Pattern SPACE_BEFORE_ADDRESS = Pattern.compile("\\h(?=[\\w.:\\[\\]-]+:\\d+$)");
 
     /** Checks the name and the address. */
     public TrustedNode {
@@ -46,9 +55,31 @@ public record TrustedNode(String name, NodeId id, List<Permission> permissions, 
         return new TrustedNode(id.name(), id, permissions, address);
     }
 
+    /** Returns the index of the comment at the end of a line, or the length of the line. */
+    static int commentIndex(final String line) {
+        return FIELD.matcher(line)
+                .results()
+                .filter(field -> field.group().startsWith("#"))
+                .mapToInt(MatchResult::start)
+                .findFirst()
+                .orElse(line.length());
+    }
+
     /** Parses a line of the file. */
     static TrustedNode parse(final String line) {
-        final String[] fields = line.strip().split("\\s+");
+        final String entry = START.matcher(TypedText.strip(line.substring(0, commentIndex(line))))
+                .replaceFirst("$1 $2 ");
+        final String[] fields = FIELD.matcher(
+                        SPACE_BEFORE_ADDRESS.matcher(entry).replaceFirst(" "))
+                .results()
+                .map(MatchResult::group)
+                .toArray(String[]::new);
+        if (fields.length > 3
+                && fields[2].contains(":/")
+                && !ADDRESS.matcher(fields[3]).matches()) {
+            throw new IllegalArgumentException(
+                    fields[3] + ": must be HOST:PORT. Put a directory with spaces in quotes: send:\"/srv/my inbox\"");
+        }
         if (fields.length < 2 || fields.length > 4) {
             throw new IllegalArgumentException("a line has a name, a node id, permissions and an optional address");
         }
@@ -69,7 +100,11 @@ public record TrustedNode(String name, NodeId id, List<Permission> permissions, 
     public static List<Permission> parsePermissions(final String text) {
         return text.equals(NONE)
                 ? List.of()
-                : Arrays.stream(text.split(",", -1)).map(Permission::parse).toList();
+                : Arrays.stream(Permission.unquoted(text).split(",\\h*", -1))
+                        .map(String::trim)
+                        .map(Permission::unquoted)
+                        .map(Permission::parse)
+                        .toList();
     }
 
     /**
@@ -85,15 +120,17 @@ public record TrustedNode(String name, NodeId id, List<Permission> permissions, 
 
     /** Returns the reason for a refused request, and ends with the command that allows it. */
     String refusal(final Permission.Kind kind, final String object) {
-        final String wanted = kind == Permission.Kind.SEND
-                ? kind.text(Path.of(object).getParent().toString())
-                : kind.text(object);
+        final String wanted =
+                kind == Permission.Kind.SEND ? Path.of(object).getParent().toString() : object;
+        final boolean isQuoted = kind.text(wanted).endsWith(wanted + '"');
+        final boolean isPlain = PLAIN.matcher(isQuoted ? wanted.replace(' ', '_') : kind.text(wanted))
+                .matches();
         return name + " has no permission " + kind.text(object) + ". To allow it: venation keys trust " + name + " "
                 + id
                 + " --allow "
                 + Stream.concat(
                                 permissions.stream().map(Permission::toString),
-                                Stream.of(PLAIN.matcher(wanted).matches() ? wanted : "PERMISSION"))
+                                Stream.of(isPlain ? kind.text(wanted) : "PERMISSION"))
                         .collect(Collectors.joining(","));
     }
 

@@ -1,5 +1,10 @@
 package io.venation.security;
 
+import io.venation.internal.TypedText;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -12,9 +17,18 @@ import java.util.stream.Collectors;
  */
 public final class TrustedNodes {
     /** A line. The node is null if the line is a comment or invalid; the fault is null if it is valid. */
-    private record Line(String text, TrustedNode node, String fault) {
+    private record Line(String text, TrustedNode node, String fault, boolean isUnicode) {
+        Line(final String text, final TrustedNode node, final String fault) {
+            this(text, node, fault, true);
+        }
+
         Line(final TrustedNode node) {
             this(node.toString(), node, null);
+        }
+
+        /** Replaces the node, and keeps the comment after it. */
+        Line with(final TrustedNode changed) {
+            return new Line((changed + " " + text.substring(TrustedNode.commentIndex(text))).strip(), changed, null);
         }
 
         /** Makes this line a comment if it repeats the id or the name of a node. Otherwise it would become valid when that node goes. */
@@ -24,7 +38,7 @@ public final class TrustedNodes {
                 return repeated != null
                                 && (repeated.id().equals(gone.id())
                                         || repeated.name().equals(gone.name()))
-                        ? new Line("# " + text, null, null)
+                        ? new Line("# " + text, null, null, isUnicode)
                         : this;
             } catch (final IllegalArgumentException e) {
                 return this; // it has another fault
@@ -51,20 +65,31 @@ public final class TrustedNodes {
     }
 
     static TrustedNodes parse(final String text) {
+        try {
+            return parse(text.getBytes(StandardCharsets.UTF_8));
+        } catch (final IOException e) {
+            return unreadable(e.getMessage());
+        }
+    }
+
+    static TrustedNodes parse(final byte[] file) throws IOException {
         final List<Line> lines = new ArrayList<>();
-        for (final String line : text.lines().toList()) {
+        for (final TypedText.Line typed :
+                TypedText.read(new ByteArrayInputStream(file), "trusted", TypedText.LENGTH_LIMIT)) {
+            final String line = typed.exact().replace("\r", "");
             TrustedNode node = null;
             String fault = null;
-            if (!line.isBlank() && !line.startsWith("#")) {
+            if (!typed.isComment()) {
                 try {
-                    node = TrustedNode.parse(line);
+                    node = TrustedNode.parse(
+                            typed.requireText(TypedText.strip(line.substring(0, TrustedNode.commentIndex(line)))));
                     new TrustedNodes(lines).requireNew(node);
                 } catch (final IllegalArgumentException e) {
                     node = null;
-                    fault = "line " + (lines.size() + 1) + ": " + e.getMessage();
+                    fault = "line " + typed.number() + ": " + e.getMessage();
                 }
             }
-            lines.add(new Line(line, node, fault));
+            lines.add(new Line(line, node, fault, typed.isUnicode()));
         }
         return new TrustedNodes(lines);
     }
@@ -79,9 +104,18 @@ public final class TrustedNodes {
         return name + " is no longer trusted here" + (faults().isEmpty() ? "" : ": " + faults().getFirst());
     }
 
-    /** Returns the contents of the file. */
+    /** Returns the contents of the file in UTF-8. A line in a legacy encoding keeps its bytes. */
+    byte[] bytes() {
+        final ByteArrayOutputStream file = new ByteArrayOutputStream();
+        for (final Line line : lines) {
+            file.writeBytes((line.text() + "\n")
+                    .getBytes(line.isUnicode() ? StandardCharsets.UTF_8 : StandardCharsets.ISO_8859_1));
+        }
+        return file.toByteArray();
+    }
+
     String text() {
-        return lines.stream().map(line -> line.text() + "\n").collect(Collectors.joining());
+        return new String(bytes(), StandardCharsets.UTF_8);
     }
 
     /** Returns the nodes in the order of the file. */
@@ -211,7 +245,7 @@ public final class TrustedNodes {
     /** Replaces the line of a node. */
     TrustedNodes replace(final TrustedNode old, final TrustedNode node) {
         return new TrustedNodes(lines.stream()
-                .map(line -> old.equals(line.node()) ? new Line(node) : line.withoutRepetitionOf(old))
+                .map(line -> old.equals(line.node()) ? line.with(node) : line.withoutRepetitionOf(old))
                 .toList());
     }
 }
