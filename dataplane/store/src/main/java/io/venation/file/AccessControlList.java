@@ -7,6 +7,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
@@ -30,6 +31,15 @@ final class AccessControlList {
 
     /** Returns the bits of a file's mode that give no user more rights than its list does. */
     static int limit(final Path place, final int mode) throws IOException {
+        return limit(RawPath.bytes(place.toAbsolutePath()), mode);
+    }
+
+    /** Does the same for an open file. */
+    static int limit(final int descriptor, final int mode) throws IOException {
+        return limit(SourceCalls.place(descriptor).getBytes(StandardCharsets.US_ASCII), mode);
+    }
+
+    private static int limit(final byte[] place, final int mode) throws IOException {
         final ByteBuffer list = ByteBuffer.wrap(read(place)).order(ByteOrder.LITTLE_ENDIAN);
         final int mask = (mode >> 3) & 7;
         int group = mask;
@@ -48,10 +58,10 @@ final class AccessControlList {
     }
 
     /** Returns no bytes if the file or its file system has no list. */
-    private static byte[] read(final Path place) throws IOException {
+    private static byte[] read(final byte[] place) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             final MemorySegment state = SystemCall.state(arena);
-            final MemorySegment path = SystemCall.terminated(arena, RawPath.bytes(place.toAbsolutePath()));
+            final MemorySegment path = SystemCall.terminated(arena, place);
             final MemorySegment name = arena.allocateFrom("system.posix_acl_access");
             final int length = (int) GETXATTR.invokeExact(state, path, name, MemorySegment.NULL, 0L);
             if (length <= 0) {
@@ -59,7 +69,7 @@ final class AccessControlList {
             }
             final MemorySegment list = arena.allocate(length);
             if ((int) GETXATTR.invokeExact(state, path, name, list, list.byteSize()) < 0) {
-                throw SystemCall.failure(state, place);
+                throw SystemCall.failure(state, Path.of("/").resolve(RawPath.relative(place)));
             }
             return list.toArray(ValueLayout.JAVA_BYTE);
         } catch (final IOException | RuntimeException | Error e) {

@@ -22,7 +22,7 @@ public record FileState(long size, int mode, Instant modified, FileTime changed,
     private static final boolean IS_LINUX = "Linux".equals(System.getProperty("os.name"));
     private static final String ATTRIBUTES = "unix:size,lastModifiedTime,ctime,ino,mode";
     /** The longest time in which a file system gives two writes the same timestamp. */
-    private static final long CLOCK_TICK_MS = 20;
+    static final long CLOCK_TICK_MS = 20;
 
     public static FileState of(final Path path, final LinkOption... options) throws IOException {
         final Map<String, Object> attributes = Files.readAttributes(path, ATTRIBUTES, options);

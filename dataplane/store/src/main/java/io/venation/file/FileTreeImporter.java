@@ -9,19 +9,13 @@ import io.venation.object.ObjectWriter;
 import io.venation.receipt.Digest;
 import io.venation.store.FrameSink;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.agrona.CloseHelper;
@@ -36,9 +30,16 @@ public final class FileTreeImporter {
     /** The largest number of frames that a {@link #step} puts. */
     static final int STEP_COUNT = ObjectWriter.SOME_COUNT;
 
-    private static final long STILL_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** Entries of a directory that one step stores. Each takes at most a third of a frame. */
     private static final int STEP_ENTRY_COUNT = 64;
+
+    private enum Phase {
+        WALK,
+        BEGIN_FILE,
+        READ_FILE,
+        END_FILE,
+        END_DIRECTORY
+    }
 
     private final ObjectWriter files;
     private final DirectoryWriter directories;
@@ -47,11 +48,8 @@ public final class FileTreeImporter {
     private final Deque<List<DirectoryEntry>> open = new ArrayDeque<>();
     private Path source;
     private FileTreeWalk walk;
-    private Path file;
-    private Path filePlace;
-    private FileState fileState;
-    private LinkOption[] fileOptions;
-    private Counted channel;
+    private LiveFile file;
+    private Phase phase;
     private Iterator<DirectoryEntry> ending;
     private Digest root;
     private int topMode;
@@ -107,7 +105,20 @@ public final class FileTreeImporter {
      *     while it is read.
      */
     public Stored put(final Path source) {
-        begin(source);
+        return put(source, SourceOptions.STRICT, new OmittedEntries());
+    }
+
+    /**
+     * Stores the selected entries of a source.
+     *
+     * @param source  result of {@link SourcePaths#existing}.
+     * @param options select the entries.
+     * @param omitted receives the entries that the result lacks.
+     * @return the result.
+     * @throws FileTreeException if the source itself cannot be read, or if the options are strict and an entry cannot be stored.
+     */
+    public Stored put(final Path source, final SourceOptions options, final OmittedEntries omitted) {
+        begin(source, options, omitted);
         try {
             while (step()) {
                 // until the root is stored
@@ -120,12 +131,19 @@ public final class FileTreeImporter {
 
     /** Starts to store a source in steps. The caller continues with {@link #step} and can do other work in between. */
     public void begin(final Path source) {
+        begin(source, SourceOptions.STRICT, new OmittedEntries());
+    }
+
+    /** Starts to store the selected entries of a source in steps. The frames of a discarded file stay in the sink, unreachable. */
+    public void begin(final Path source, final SourceOptions options, final OmittedEntries omitted) {
         abandon();
         files.reset();
         directories.reset();
         open.clear();
         this.source = source;
-        walk = new FileTreeWalk(source);
+        walk = new FileTreeWalk(source, options, omitted);
+        file = new LiveFile(walk);
+        phase = Phase.WALK;
         isDirectory = !Files.isRegularFile(source);
         ending = null;
         root = null;
@@ -144,15 +162,12 @@ public final class FileTreeImporter {
             return false;
         }
         try {
-            if (file != null) {
-                storeSome();
-            } else if (ending != null) {
-                endSome();
-            } else if (isDirectory) {
-                walk.next();
-                enter();
-            } else {
-                beginFile(source, source);
+            switch (phase) {
+                case WALK -> enter();
+                case BEGIN_FILE -> beginFile();
+                case READ_FILE -> storeSome();
+                case END_FILE -> endFile();
+                case END_DIRECTORY -> endSome();
             }
         } catch (final IOException e) {
             final Path where = walk.path() == null ? source : walk.path();
@@ -172,31 +187,23 @@ public final class FileTreeImporter {
 
     /** Closes the open files and directories of a source. */
     public void abandon() {
-        closeFile();
-        CloseHelper.quietClose(walk);
-    }
-
-    private void closeFile() {
-        CloseHelper.quietClose(channel);
-        channel = null;
-        file = null;
+        CloseHelper.quietCloseAll(file, walk);
     }
 
     private void enter() throws IOException {
-        final Path path = walk.path();
+        walk.next();
         switch (walk.kind()) {
             case DIRECTORY_BEGIN -> open.push(new ArrayList<>());
-            case FILE -> beginFile(path, walk.place(), LinkOption.NOFOLLOW_LINKS);
-            case LINK -> {
-                final ByteName text = ByteName.of(RawPath.linkText(walk.place()));
-                add(new DirectoryEntry.Link(
-                        name(path), walk.attributes().lastModifiedTime().toInstant(), text));
+            case FILE -> beginFile();
+            case LINK -> add(new DirectoryEntry.Link(name(), walk.state().modified(), ByteName.of(walk.linkText())));
+            case DIRECTORY_END -> {
+                ending = open.element().iterator();
+                phase = Phase.END_DIRECTORY;
             }
-            case DIRECTORY_END -> ending = open.element().iterator();
         }
     }
 
-    private void endSome() throws IOException {
+    private void endSome() {
         for (int i = 0; i < STEP_ENTRY_COUNT && ending.hasNext(); i++) {
             directories.add(ending.next());
         }
@@ -206,86 +213,61 @@ public final class FileTreeImporter {
         ending = null;
         final int count = open.pop().size();
         final Digest directory = directories.finish();
-        final FileState state = FileState.of(walk.place());
-        final int mode = modes.ofDirectory(walk.path(), modes.ofSource(walk.path(), walk.place(), state));
+        final int mode = modes.ofDirectory(walk);
+        phase = Phase.WALK;
         if (open.isEmpty()) {
             topMode = mode;
             root = directory;
             return;
         }
-        add(new DirectoryEntry.Directory(name(walk.path()), mode, state.modified(), count, directory));
+        add(new DirectoryEntry.Directory(name(), mode, walk.state().modified(), count, directory));
     }
 
     private void add(final DirectoryEntry entry) {
         open.element().add(entry);
     }
 
-    private static ByteName name(final Path path) {
-        return ByteName.of(RawPath.name(path));
+    private ByteName name() {
+        return ByteName.of(walk.name());
     }
 
-    private void beginFile(final Path path, final Path place, final LinkOption... options) throws IOException {
-        fileState = FileState.of(place, options);
-        fileOptions = options;
-        file = path;
-        filePlace = place;
+    private void beginFile() {
+        phase = switch (file.begin()) {
+            case PENDING -> Phase.BEGIN_FILE;
+            case OK -> Phase.READ_FILE;
+            case DISCARD -> Phase.WALK;
+        };
     }
 
     private void storeSome() throws IOException {
-        if (channel == null) {
-            if (fileState.mayChangeUnseen()) {
-                LockSupport.parkNanos(STILL_WAIT_NS);
-                return;
-            }
-            channel = new Counted(OpenDirectory.read(file, filePlace, fileOptions.length == 0));
+        final long before = files.length();
+        if (files.writeSome(file) < 0) {
+            phase = Phase.END_FILE;
         }
-        if (files.writeSome(channel) < 0) {
-            endFile();
-        }
+        byteCount += files.length() - before;
+        progress.accept(byteCount);
     }
 
-    private void endFile() throws IOException {
-        if (!FileState.of(filePlace, fileOptions).equals(fileState) || files.length() != fileState.size()) {
-            throw new FileTreeException(
-                    RawPath.printable(file) + " changed while it was read: store it again when it no longer changes");
+    private void endFile() {
+        final LiveFile.Status status = file.end();
+        if (status == LiveFile.Status.PENDING) {
+            return;
         }
-        final Path path = file;
-        final int mode = modes.ofFile(path, modes.ofSource(path, filePlace, fileState));
-        closeFile();
+        phase = Phase.WALK;
+        if (status == LiveFile.Status.DISCARD) {
+            byteCount -= files.length();
+            files.reset();
+            return;
+        }
+        final int mode = modes.ofFile(walk, file);
         fileCount++;
         final Digest stored = files.finish();
-        if (isDirectory) {
-            add(new DirectoryEntry.File(name(path), mode, fileState.modified(), fileState.size(), stored));
-        } else {
+        if (open.isEmpty()) {
             topMode = mode;
             root = stored;
-        }
-    }
-
-    /** Counts the bytes that are read. */
-    private final class Counted implements ReadableByteChannel {
-        private final FileChannel channel;
-
-        Counted(final FileChannel channel) {
-            this.channel = channel;
-        }
-
-        @Override
-        public int read(final ByteBuffer target) throws IOException {
-            final int count = channel.read(target);
-            byteCount += Math.max(count, 0);
-            progress.accept(byteCount);
-            return count;
-        }
-
-        @Override
-        public boolean isOpen() {
-            return channel.isOpen();
-        }
-
-        @Override
-        public void close() throws IOException {
-            channel.close();
+        } else {
+            add(new DirectoryEntry.File(
+                    name(), mode, file.state().modified(), file.state().size(), stored));
         }
     }
 }

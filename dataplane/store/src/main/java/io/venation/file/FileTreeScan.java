@@ -2,8 +2,6 @@ package io.venation.file;
 
 import io.venation.frame.LatticeFrame;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
@@ -21,16 +19,26 @@ public record FileTreeScan(long bytes, long files) {
      * @throws FileTreeException for the first FIFO, socket, device or unreadable entry.
      */
     public static FileTreeScan of(final Path source) {
+        return of(source, SourceOptions.STRICT);
+    }
+
+    /**
+     * Counts the selected entries of a source. Unless the options are strict, it ignores failures below the root: the job reports them.
+     *
+     * @param source  absolute path of a file or directory.
+     * @param options select the entries.
+     * @return the totals.
+     * @throws FileTreeException if the job would fail.
+     */
+    public static FileTreeScan of(final Path source, final SourceOptions options) {
         long bytes = 0;
         long files = 0;
-        final FileTreeWalk walk = new FileTreeWalk(source);
+        final FileTreeWalk walk = new FileTreeWalk(source, options, new OmittedEntries());
         try (walk) {
             while (walk.next()) {
-                if (walk.kind() == FileTreeWalk.Kind.FILE) {
-                    if (!Files.isReadable(walk.place())) {
-                        throw new AccessDeniedException(walk.path().toString());
-                    }
-                    bytes += walk.attributes().size();
+                final boolean isRequired = options.isStrict() || walk.relative().length == 0;
+                if (walk.kind() == FileTreeWalk.Kind.FILE && (!isRequired || walk.checkReadable())) {
+                    bytes += walk.state().size();
                     files++;
                 }
             }

@@ -1,18 +1,28 @@
 package io.venation.file;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 
 /**
  * Reads a file or file tree depth first, with names in byte order. It keeps the directories on the current path open,
  * with their names. It follows no symbolic link below its root, even if one replaces a directory during the walk. One
  * thread.
+ *
+ * <p>An excluded, skipped or failed entry has no step. If a {@link LiveFile} discards a file, the next step can have the
+ * same name again, with any kind.
  */
 public final class FileTreeWalk implements AutoCloseable {
     /** Kinds of steps. */
@@ -27,69 +37,86 @@ public final class FileTreeWalk implements AutoCloseable {
         DIRECTORY_END
     }
 
-    private record Level(OpenDirectory directory, Iterator<Path> names) {}
+    private static final int ATTEMPT_LIMIT = 4;
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(25);
+    /** After so many pauses in one walk, further attempts follow at once. */
+    private static final int PAUSE_LIMIT = 40;
+
+    private static final String SPECIAL = "is a FIFO, socket or device";
+    private static final Pattern TEMPORARY_NAME = Pattern.compile(
+            Pattern.quote(TemporaryFiles.PREFIX) + "([0-9a-f]{16}-(record|[0-9]+\\.part)|doctor-[0-9]{9,})");
+
+    private record Level(
+            int descriptor, byte[] name, byte[] relative, EntryState state, int mode, Iterator<byte[]> names) {}
 
     private final Path root;
+    private final SourceOptions options;
+    private final OmittedEntries omitted;
+    private final SourceCalls calls = new SourceCalls(this::path);
     private final Deque<Level> levels = new ArrayDeque<>();
     private Kind kind;
-    private Path path;
-    private Path place;
-    private BasicFileAttributes attributes;
+    /** The descriptor of the directory that contains the entry. */
+    private int parent = SourceCalls.WORKING_DIRECTORY;
+    /** For the root, its whole path. */
+    private byte[] name;
 
+    private byte[] relative;
+    private Path path;
+    private EntryState state;
+    private byte[] linkText;
+    private int failureCount;
+    private int pauseCount;
+    private boolean isVisitDue;
+
+    /** Creates a walk with {@link SourceOptions#STRICT}. */
     public FileTreeWalk(final Path root) {
+        this(root, SourceOptions.STRICT, new OmittedEntries());
+    }
+
+    /**
+     * Creates a walk.
+     *
+     * @param root    a file or directory. It is never excluded or omitted: if it cannot be read, the walk fails.
+     * @param options select the entries.
+     * @param omitted receives the skipped and failed entries.
+     */
+    public FileTreeWalk(final Path root, final SourceOptions options, final OmittedEntries omitted) {
         this.root = root;
+        this.options = options;
+        this.omitted = omitted;
     }
 
     /**
      * Moves to the next step.
      *
      * @return false at the end.
-     * @throws IOException   if a directory cannot be read.
-     * @throws FileTreeException for a FIFO, socket or device, for the name of a temporary file, and for a path that no target accepts.
+     * @throws IOException   if the root cannot be read, or any directory of a strict walk.
+     * @throws FileTreeException in a strict walk, for a FIFO, socket or device, and for a path that no target accepts.
      */
     public boolean next() throws IOException {
-        if (path == null) {
-            path = root;
-            place = root;
-            attributes = Files.readAttributes(root, BasicFileAttributes.class);
-            if (attributes.isDirectory()) {
-                enter(OpenDirectory.at(root));
-            } else {
-                visit();
+        if (relative == null) {
+            moveTo(RawPath.bytes(root.toAbsolutePath()), new byte[0]);
+            isVisitDue = true;
+        } else if (kind == Kind.DIRECTORY_END && !levels.isEmpty()) {
+            calls.close(levels.pop().descriptor);
+            kind = null;
+        }
+        while (!visitIfDue()) {
+            final Level level = levels.peek();
+            if (level == null) {
+                return false;
             }
-            return true;
-        }
-        if (kind == Kind.DIRECTORY_END) {
-            levels.pop().directory.close();
-        }
-        final Level level = levels.peek();
-        if (level == null) {
-            return false;
-        }
-        if (!level.names.hasNext()) {
-            path = level.directory.path();
-            place = level.directory.place();
-            kind = Kind.DIRECTORY_END;
-            return true;
-        }
-        final Path name = level.names.next();
-        path = level.directory.path(name);
-        place = level.directory.place(name);
-        final byte[] bytes = RawPath.name(name);
-        if (RawPath.isReserved(bytes, 0, bytes.length)) {
-            throw new FileTreeException(RawPath.printable(path) + ": names that begin with " + TemporaryFiles.PREFIX
-                    + " are reserved for temporary files: remove or rename it");
-        }
-        if (path.toString().length() > RawPath.LENGTH_LIMIT / 3 // a character has at most three bytes
-                && RawPath.relative(root, path).length > RawPath.LENGTH_LIMIT) {
-            throw new FileTreeException(RawPath.printable(path) + ": the path is longer than " + RawPath.LENGTH_LIMIT
-                    + " bytes: shorten it");
-        }
-        attributes = Files.readAttributes(place, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-        if (attributes.isDirectory()) {
-            enter(level.directory.directory(name));
-        } else {
-            visit();
+            if (!level.names.hasNext()) {
+                moveTo(level.name, level.relative);
+                state = level.state;
+                kind = Kind.DIRECTORY_END;
+                return true;
+            }
+            final byte[] next = level.names.next();
+            final byte[] previous = relative;
+            parent = level.descriptor;
+            moveTo(next, RawPath.below(level.relative, next));
+            isVisitDue = !Arrays.equals(relative, previous); // a changing directory can list a name twice
         }
         return true;
     }
@@ -98,8 +125,38 @@ public final class FileTreeWalk implements AutoCloseable {
         return kind;
     }
 
-    /** Returns the path of the entry, for messages and names. */
+    /** Returns the bytes of the entry's path below the root; none for the root. The caller must not change them. */
+    public byte[] relative() {
+        return relative;
+    }
+
+    /** Returns the state of the entry. Both steps of a directory have its state from before it was listed. */
+    public EntryState state() {
+        return state;
+    }
+
+    /** Returns the text of the current {@link Kind#LINK}. */
+    public byte[] linkText() {
+        return linkText;
+    }
+
+    /** Returns the mode of the current directory without the rights that its access control list denies to some user. */
+    public int directoryMode() {
+        return levels.element().mode;
+    }
+
+    /** Returns whether the walk leaves out the contents of the current directory, because it is on another file system. */
+    public boolean isOtherFileSystem() {
+        return options.isOneFileSystem()
+                && !isRoot()
+                && state.device() != levels.getLast().state.device();
+    }
+
+    /** Returns the path of the entry, for messages. {@link #relative} is faster. */
     public Path path() {
+        if (path == null && relative != null) {
+            path = RawPath.resolve(root, relative);
+        }
         return path;
     }
 
@@ -108,37 +165,185 @@ public final class FileTreeWalk implements AutoCloseable {
      * {@link LinkOption#NOFOLLOW_LINKS}; for a directory, do not.
      */
     public Path place() {
-        return place;
+        if (kind == Kind.DIRECTORY_END) {
+            return Path.of(SourceCalls.place(levels.element().descriptor));
+        }
+        return isRoot() ? root : RawPath.resolve(Path.of(SourceCalls.place(parent)), name);
     }
 
+    /** Reads the attributes of the entry. {@link #state} needs no system call. */
     public BasicFileAttributes attributes() {
-        return attributes;
-    }
-
-    private void enter(final OpenDirectory directory) throws IOException {
-        kind = Kind.DIRECTORY_BEGIN;
         try {
-            levels.push(new Level(directory, directory.names().iterator()));
-        } catch (final IOException | RuntimeException e) {
-            directory.close();
-            throw e;
+            return isRoot() || kind == Kind.DIRECTORY_END
+                    ? Files.readAttributes(place(), BasicFileAttributes.class)
+                    : Files.readAttributes(place(), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        } catch (final IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private void visit() {
-        if (attributes.isRegularFile()) {
-            kind = Kind.FILE;
-        } else if (attributes.isSymbolicLink()) {
-            kind = Kind.LINK;
-        } else {
-            throw new FileTreeException(RawPath.printable(path)
-                    + ": is a FIFO, socket or device; only files, directories and symbolic links are sent");
+    /**
+     * Checks that the current file can be opened, for a caller that does not read it.
+     *
+     * @return false if it cannot. The walk then visits it again or reports it.
+     * @throws IOException instead, for the root and in a strict walk.
+     */
+    public boolean checkReadable() throws IOException {
+        try {
+            calls.requireReadable(parent, name);
+            return true;
+        } catch (final IOException e) {
+            retry(e);
+            return false;
+        }
+    }
+
+    byte[] name() {
+        return name;
+    }
+
+    boolean isStrict() {
+        return options.isStrict();
+    }
+
+    boolean isRetry() {
+        return failureCount > 0;
+    }
+
+    SourceCalls calls() {
+        return calls;
+    }
+
+    /** Returns a descriptor of whatever has the current name now. The caller closes it. */
+    int refer() throws IOException {
+        return calls.refer(parent, name, isRoot());
+    }
+
+    /** Visits the current name again in the next step, or reports it after the last attempt. Throws if the job cannot omit it. */
+    void retry(final IOException failure) throws IOException {
+        final boolean isLast = ++failureCount == ATTEMPT_LIMIT;
+        if (options.isStrict() || (isLast && isRoot())) {
+            throw failure;
+        }
+        isVisitDue = !isLast;
+        if (isLast) {
+            omitted.fail(relative, FileCommitter.reason(failure));
+        } else if (pauseCount < PAUSE_LIMIT && !(failure instanceof AccessDeniedException)) {
+            pauseCount++;
+            LockSupport.parkNanos(PAUSE_NS);
+        }
+    }
+
+    private boolean isRoot() {
+        return relative.length == 0;
+    }
+
+    private void moveTo(final byte[] name, final byte[] relative) {
+        this.name = name;
+        this.relative = relative;
+        path = null;
+        failureCount = 0;
+    }
+
+    private boolean visitIfDue() throws IOException {
+        while (isVisitDue) {
+            isVisitDue = false;
+            try {
+                return visit();
+            } catch (final IOException e) {
+                retry(e);
+            }
+        }
+        return false;
+    }
+
+    /** Reads the current entry, and returns whether it has a step. */
+    private boolean visit() throws IOException {
+        if (isRoot()) {
+            final EntryState before = state;
+            state = calls.state(parent, name, true);
+            if (before != null && before.type() != state.type()) {
+                throw new FileTreeException(RawPath.printable(root) + " was replaced while it was read: try again");
+            }
+        } else if (!select()) {
+            return false;
+        }
+        switch (state.type()) {
+            case FILE -> kind = Kind.FILE;
+            case DIRECTORY -> enter();
+            case LINK -> {
+                linkText = calls.linkText(parent, name);
+                kind = Kind.LINK;
+            }
+            case SPECIAL -> {
+                requireOmissible(SPECIAL + "; only files, directories and symbolic links are sent");
+                if (isRetry()) {
+                    omitted.fail(relative, "was replaced by a FIFO, socket or device");
+                } else {
+                    omitted.skip(relative, SPECIAL);
+                }
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Reads the state of an entry below the root, and returns whether the entry belongs in a copy. */
+    private boolean select() throws IOException {
+        final boolean isExcludedFile = options.excludes().excludes(relative, false);
+        if (isExcludedFile && options.excludes().excludes(relative, true)) {
+            return false; // it need not be readable
+        }
+        final boolean isReserved = RawPath.isReserved(name, 0, name.length);
+        if (isReserved
+                && TEMPORARY_NAME.matcher(RawPath.printable(name)).matches()
+                && !Files.isDirectory(
+                        RawPath.resolve(Path.of(SourceCalls.place(parent)), name), LinkOption.NOFOLLOW_LINKS)) {
+            return false;
+        }
+        state = calls.state(parent, name, false);
+        if (state.type() == EntryState.Type.DIRECTORY ? options.excludes().excludes(relative, true) : isExcludedFile) {
+            return false;
+        }
+        if (isReserved || relative.length > RawPath.LENGTH_LIMIT) {
+            final String reason = isReserved
+                    ? "names that begin with " + TemporaryFiles.PREFIX
+                            + " are reserved for temporary files: remove or rename it"
+                    : "the path is longer than " + RawPath.LENGTH_LIMIT + " bytes: shorten it";
+            requireOmissible(reason);
+            omitted.fail(relative, reason);
+            return false;
+        }
+        return true;
+    }
+
+    private void requireOmissible(final String reason) {
+        if (options.isStrict() || isRoot()) {
+            throw new FileTreeException(RawPath.printable(path()) + ": " + reason);
+        }
+    }
+
+    private void enter() throws IOException {
+        final boolean isListed = !isOtherFileSystem();
+        final int descriptor = isListed ? calls.openDirectory(parent, name, isRoot()) : refer();
+        try {
+            if (isListed) {
+                state = calls.state(descriptor); // the name can have passed to another directory
+            }
+            final int mode = AccessControlList.limit(descriptor, state.mode());
+            final List<byte[]> names = isOtherFileSystem() ? List.of() : calls.names(descriptor);
+            levels.push(new Level(descriptor, name, relative, state, mode, names.iterator()));
+            kind = Kind.DIRECTORY_BEGIN;
+        } catch (final IOException | RuntimeException e) {
+            calls.close(descriptor);
+            throw e;
         }
     }
 
     @Override
     public void close() {
-        levels.forEach(level -> level.directory.close());
+        levels.forEach(level -> calls.close(level.descriptor));
         levels.clear();
+        isVisitDue = false;
     }
 }

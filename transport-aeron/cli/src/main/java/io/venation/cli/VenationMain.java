@@ -52,6 +52,8 @@ public final class VenationMain implements Runnable {
     public static final int EXIT_FAILURE = 1;
     /** The command line is invalid. */
     public static final int EXIT_USAGE = 2;
+    /** The work is done, except for the entries that the command has listed. */
+    public static final int EXIT_INCOMPLETE = 3;
 
     private static final String LOG_LEVEL = "org.slf4j.simpleLogger.defaultLogLevel";
 

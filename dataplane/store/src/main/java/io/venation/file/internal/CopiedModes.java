@@ -1,6 +1,8 @@
 package io.venation.file.internal;
 
 import io.venation.file.FileState;
+import io.venation.file.FileTreeWalk;
+import io.venation.file.LiveFile;
 import io.venation.file.RawPath;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,10 +49,29 @@ public final class CopiedModes {
 
     /** Returns the mode of a source that is read at {@code place}, without the rights that its access control list denies. */
     public int ofSource(final Path path, final Path place, final FileState state) throws IOException {
-        final int kept = state.modeWithoutAcl(place);
-        if (kept != state.mode()) {
+        return ofSource(path, state.mode(), state.modeWithoutAcl(place));
+    }
+
+    /** Returns the mode for the copy of the file that a walk has just read. */
+    public int ofFile(final FileTreeWalk walk, final LiveFile file) {
+        final int mode = file.state().mode();
+        return mode == (file.modeWithoutAcl() & FILE_BITS)
+                ? mode
+                : ofFile(walk.path(), ofSource(walk.path(), mode, file.modeWithoutAcl()));
+    }
+
+    /** Returns the mode for the copy of the current directory of a walk. */
+    public int ofDirectory(final FileTreeWalk walk) {
+        final int mode = walk.state().mode();
+        return mode == (walk.directoryMode() & FILE_BITS)
+                ? mode
+                : ofDirectory(walk.path(), ofSource(walk.path(), mode, walk.directoryMode()));
+    }
+
+    private int ofSource(final Path path, final int mode, final int kept) {
+        if (kept != mode) {
             onWarning.accept("%s: mode %03o becomes %03o, because a copy does not keep the access control list"
-                    .formatted(RawPath.printable(path), state.mode(), kept));
+                    .formatted(RawPath.printable(path), mode, kept));
         }
         return kept;
     }

@@ -1,0 +1,53 @@
+package io.venation.cli.internal.text;
+
+import io.venation.cli.Console;
+import io.venation.cli.VenationMain;
+import io.venation.file.OmittedEntries;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Reports the entries that a command has not copied: on standard error, in JSON and in the exit code. */
+public final class OmissionReport {
+    private OmissionReport() {}
+
+    /** Returns a collector that prints each entry on standard error at once. */
+    public static OmittedEntries collector(final Console console) {
+        return new OmittedEntries(console::error);
+    }
+
+    /** Returns the fields to add to the result of {@code --json}. */
+    public static Map<String, Object> fields(final OmittedEntries omitted) {
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("complete", omitted.isComplete());
+        fields.put("failed_count", omitted.failedCount());
+        fields.put("failed", entries(omitted.failed()));
+        fields.put("skipped_count", omitted.skippedCount());
+        fields.put("skipped", entries(omitted.skipped()));
+        return fields;
+    }
+
+    /** Ends the output of a job that has run to its end, and returns its exit code. */
+    public static int finish(final Console console, final OmittedEntries omitted) {
+        if (omitted.isComplete()) {
+            return VenationMain.EXIT_OK;
+        }
+        console.error("incomplete: " + count(omitted.failedCount())
+                + " not copied. Remove the cause and run the command again, or use --exclude");
+        return VenationMain.EXIT_INCOMPLETE;
+    }
+
+    /** Returns a number of entries in words. */
+    public static String count(final long entryCount) {
+        return String.format(Locale.ROOT, "%,d %s", entryCount, entryCount == 1 ? "entry" : "entries");
+    }
+
+    private static List<Map<String, String>> entries(final List<OmittedEntries.Entry> entries) {
+        return entries.stream()
+                .<Map<String, String>>map(
+                        entry -> new TreeMap<>(Map.of("path", entry.path(), "reason", entry.reason())))
+                .toList();
+    }
+}
