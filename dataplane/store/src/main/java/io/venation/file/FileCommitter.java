@@ -5,15 +5,20 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.attribute.FileTime;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Calls fsync for finished files and renames them, on its own threads, so that the receiving agent never waits for the
- * disk. Concurrent fsyncs share the commits of the file system's journal. Call the methods on the receiving agent's
- * thread.
+ * Makes finished files durable and renames them, on its own threads, so that the receiving agent never waits for the
+ * disk. Small files share one sync of their file system, and the others get concurrent fsyncs. Call the methods on the
+ * receiving agent's thread.
  */
 public final class FileCommitter implements AutoCloseable {
     private static final int THREAD_COUNT = 4;
@@ -24,9 +29,14 @@ public final class FileCommitter implements AutoCloseable {
             Thread.ofPlatform().daemon().name("venation-commit-", 0).factory());
     private final AtomicInteger pending = new AtomicInteger();
     private final AtomicReference<FileTreeException> failure = new AtomicReference<>();
+    private final AtomicInteger batched = new AtomicInteger();
+    private final RenameBatches batches = new RenameBatches();
+    private final ExecutorService batchThread = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("venation-commit-batch").factory());
+    private final Queue<FileSink> ended = new ConcurrentLinkedQueue<>();
 
     public boolean hasRoom() {
-        return pending.get() < PENDING_LIMIT;
+        return pending.get() < PENDING_LIMIT && batches.hasRoom();
     }
 
     /**
@@ -36,26 +46,77 @@ public final class FileCommitter implements AutoCloseable {
      * @throws FileTreeException if one has failed.
      */
     public boolean isDone() {
-        final boolean idle = pending.get() == 0;
+        batches.hurry();
+        final boolean idle = pending.get() == 0 && batched.get() == 0;
         check(); // check after the read of the count, because a failure is set before the count decreases
         return idle;
     }
 
     public void commit(final FileSink sink, final int mode, final FileTime modified) {
-        pending.incrementAndGet();
-        threads.execute(() -> {
-            try {
-                if (failure.get() == null) {
-                    sink.commit(mode, modified);
-                } else {
-                    sink.discard();
+        if (sink.volume() == null) {
+            pending.incrementAndGet();
+            threads.execute(() -> {
+                try {
+                    if (seal(sink, mode, modified)) {
+                        place(sink);
+                    }
+                } finally {
+                    pending.decrementAndGet();
                 }
-            } catch (final Throwable e) {
-                failure.compareAndSet(null, new FileTreeException(sink.path(), e));
-            } finally {
-                pending.decrementAndGet();
+            });
+        } else if (seal(sink, mode, modified)
+                && batches.add(sink)) { // without fsync, this costs less than waking a thread
+            batched.incrementAndGet();
+            batchThread.execute(this::placeBatch);
+        }
+    }
+
+    /** Returns whether the file waits for its name. */
+    private boolean seal(final FileSink sink, final int mode, final FileTime modified) {
+        try {
+            if (failure.get() != null) {
+                sink.discard();
+            } else if (sink.seal(mode, modified)) {
+                return true;
+            } else {
+                ended.add(sink);
             }
-        });
+        } catch (final Throwable e) {
+            fail(sink, e);
+        }
+        return false;
+    }
+
+    private void place(final FileSink sink) {
+        try {
+            sink.place();
+            ended.add(sink);
+        } catch (final Throwable e) {
+            fail(sink, e);
+        }
+    }
+
+    private void placeBatch() {
+        final List<FileSink> batch = batches.take();
+        try {
+            final Set<Volumes.Volume> synced = new HashSet<>();
+            for (final FileSink sink : batch) {
+                if (synced.add(sink.volume())) {
+                    sink.volume().sync();
+                }
+            }
+            batch.forEach(this::place);
+        } catch (final Throwable e) {
+            fail(batch.getFirst(), e);
+            batch.forEach(FileSink::discard);
+        } finally {
+            batched.decrementAndGet();
+        }
+    }
+
+    private void fail(final FileSink sink, final Throwable cause) {
+        failure.compareAndSet(null, new FileTreeException(sink.path(), cause));
+        sink.discard();
     }
 
     /** Starts an fsync of a long file while the rest of it is still arriving. */
@@ -81,8 +142,15 @@ public final class FileCommitter implements AutoCloseable {
         };
     }
 
-    /** Throws the first failure of any file. */
+    /** Reports the files that have failed to the {@link TargetOptions} of their tree. Throws the first failure that ends the copy. */
     public void check() {
+        try {
+            for (FileSink sink = ended.poll(); sink != null; sink = ended.poll()) {
+                sink.report();
+            }
+        } catch (final FileTreeException e) {
+            failure.compareAndSet(null, e);
+        }
         final FileTreeException first = failure.get();
         if (first != null) {
             throw first;
@@ -92,6 +160,8 @@ public final class FileCommitter implements AutoCloseable {
     /** Waits until each submitted file is committed or removed. */
     @Override
     public void close() {
+        batches.hurry();
         threads.close();
+        batchThread.close();
     }
 }

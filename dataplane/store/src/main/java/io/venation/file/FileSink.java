@@ -6,54 +6,56 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.FileTime;
+import java.util.Objects;
+import org.agrona.CloseHelper;
 
 /**
- * Writes one received file. Frames go straight from the term buffer to a temporary file in the final directory. Pages
- * of zeros become holes. {@link #commit} calls fsync and renames the file.
+ * Writes one received file. While its bytes equal those of the existing file, nothing is written. Otherwise they go straight from the term
+ * buffer to a temporary file in the final directory. After a failure that concerns only this file, the sink drops the remaining bytes.
  *
- * <p>The receiving agent calls {@link #write}. After that, one thread calls {@link #commit} or {@link #discard}.
+ * <p>The receiving agent calls {@link #write}. After that, it calls {@link #discard}, or passes the sink to a {@link FileCommitter}.
  * Allocates nothing per frame.
  */
 public final class FileSink {
-    private static final int PAGE_LENGTH = 4_096;
-    private static final int PAGE_COUNT = LatticeFrame.LENGTH / PAGE_LENGTH;
-    private static final int ALL_PAGES = (1 << PAGE_COUNT) - 1;
     private static final long FORCE_INTERVAL = 64L * 1024 * 1024;
-    private static final ByteBuffer ZEROS =
-            ByteBuffer.allocateDirect(PAGE_LENGTH).asReadOnlyBuffer();
+    private static final String OLD_COPY_CHANGED = "has changed at the target during the copy: repeat the command";
 
-    private final OpenDirectory directory;
-    private final Path name;
-    private final Path temporary;
-    private final SourceMark origin;
+    private final CopiedEntries entries;
+    private final byte[] relative;
     private final long length;
-    private final FileChannel channel;
-    private final ByteBuffer zeros = ZEROS.duplicate();
-    private final ByteBuffer[] run = new ByteBuffer[64];
-    private int runCount;
-    private long runPosition;
-    private long channelPosition;
+    /** Null before {@link #open} and after the end. */
+    private TargetEntry entry;
+
+    private TargetEntry temporary;
+    private SourceMark origin;
+    private Volumes.Volume volume;
+    private OldCopy old;
+    /** Null while all bytes equal the old copy. */
+    private volatile FileChannel channel;
+
+    private SparseWriter writer;
     private long receivedLength;
     private long forcedLength;
     private IOException forceFailure;
+    private IOException failure;
+    private Owner owner;
+    private byte[] stamp;
+    private TargetState state;
+    private boolean isPlaced;
+    private boolean isDiscarded;
+    private boolean replacesDirectory;
 
-    /**
-     * Creates the temporary file.
-     *
-     * @param directory of the file. This object closes it.
-     * @param name      name.
-     * @param temporary unused name in the same directory.
-     * @param length    expected length in bytes.
-     * @param origin    of the file if other sources can send one of the same name, else null.
-     * @throws IOException if it cannot be created.
-     */
+    /** Creates a sink that drops its bytes until {@link #open} is called. */
+    FileSink(final CopiedEntries entries, final byte[] relative, final long length) {
+        this.entries = entries;
+        this.relative = relative;
+        this.length = length;
+    }
+
+    /** Creates a sink for a new file that belongs to no tree. It closes the directory. */
     FileSink(
             final OpenDirectory directory,
             final Path name,
@@ -61,21 +63,69 @@ public final class FileSink {
             final long length,
             final SourceMark origin)
             throws IOException {
-        this.directory = directory;
-        this.name = name;
-        this.temporary = directory.place(temporary);
+        this(
+                new CopiedEntries(directory.path(), RawPath.name(name), true, TargetOptions.refusing()),
+                RawPath.name(name),
+                length);
+        try (directory) {
+            open(new TargetEntry(directory, name), null, temporary, origin, null);
+        }
+    }
+
+    /**
+     * Opens the existing file, or creates the temporary one.
+     *
+     * @param entry     the name for the verified file.
+     * @param there     the state of the entry that it replaces, or null.
+     * @param temporary unused name in the same directory.
+     * @param origin    of the file if other sources can send one of the same name, else null.
+     * @param volume    syncs the file, or null.
+     */
+    void open(
+            final TargetEntry entry,
+            final TargetState there,
+            final Path temporary,
+            final SourceMark origin,
+            final Volumes.Volume volume)
+            throws IOException {
+        this.temporary = entry.sibling(temporary);
         this.origin = origin;
-        this.length = length;
+        this.volume = volume;
+        replacesDirectory = there != null && there.isDirectory();
+        old = OldCopy.open(entry, there, length);
+        if (old == null) {
+            create();
+        }
+        this.entry = new TargetEntry(entry.directory().share(), entry.name());
+    }
+
+    private void create() throws IOException {
+        channel = TemporaryFiles.create(temporary.place());
+        writer = new SparseWriter(channel);
+    }
+
+    private boolean tryCreate() {
         try {
-            channel = TemporaryFiles.create(this.temporary);
-        } catch (final IOException | RuntimeException e) {
-            directory.close();
-            throw e;
+            create();
+            return true;
+        } catch (final IOException e) {
+            fail(e);
+            return false;
         }
     }
 
     public Path path() {
-        return directory.path(name);
+        return entries.path(relative);
+    }
+
+    /** Sets the owner that the file gets. Null, the default, sets none. */
+    public void owner(final Owner owner) {
+        this.owner = owner;
+    }
+
+    /** Sets the state of the source for {@link TargetFileTree#keepIfUnchanged}. Null, the default, keeps the file out of the index. */
+    public void stamp(final byte[] stamp) {
+        this.stamp = stamp == null ? null : stamp.clone();
     }
 
     public long length() {
@@ -103,74 +153,50 @@ public final class FileSink {
      * @throws IOException if the write fails.
      */
     public void write(final ByteBuffer[] payloads, final int count) throws IOException {
+
         for (int i = 0; i < count; i++) {
-            final ByteBuffer payload = payloads[i];
-            final int payloadLength = (int) Math.min(LatticeFrame.LENGTH, remainingBytes());
-            final int start = payload.position();
-            final int pages = nonZeroPages(payload, start, payloadLength);
-            if (pages == ALL_PAGES) {
-                if (runCount == 0) {
-                    runPosition = receivedLength;
-                }
-                payload.limit(start + payloadLength).position(start);
-                run[runCount++] = payload;
-            } else {
-                flushRun();
-                writePages(payload, start, payloadLength, pages);
-            }
-            receivedLength += payloadLength;
+            add(payloads[i].limit(payloads[i].position() + (int) Math.min(LatticeFrame.LENGTH, remainingBytes())));
         }
-        flushRun();
+        flush();
     }
 
     /**
-     * Returns a mask in which bit p is set if page p has data other than zeros. Pages after the payload count as data
-     * if an earlier page has data, so that a run of frames is not split.
+     * Appends a chunk.
+     *
+     * @param chunk its remaining bytes, at most 12,288 and {@link #remainingBytes()}; the method changes its position.
+     * @throws IOException if the write fails.
      */
-    private int nonZeroPages(final ByteBuffer payload, final int start, final int payloadLength) {
-        int pages = 0;
-        for (int page = 0; page < PAGE_COUNT; page++) {
-            final int from = page * PAGE_LENGTH;
-            final int pageLength = Math.min(PAGE_LENGTH, payloadLength - from);
-            if (pageLength <= 0) {
-                pages |= pages != 0 ? 1 << page : 0;
-            } else {
-                payload.limit(start + from + pageLength).position(start + from);
-                zeros.limit(pageLength).position(0);
-                pages |= payload.mismatch(zeros) >= 0 ? 1 << page : 0;
-            }
-        }
-        return pages;
+    public void write(final ByteBuffer chunk) throws IOException {
+        Objects.checkFromIndexSize(receivedLength, chunk.remaining(), length);
+        add(chunk);
+        flush();
     }
 
-    private void writePages(final ByteBuffer payload, final int start, final int payloadLength, final int pages)
-            throws IOException {
-        for (int page = 0; page < PAGE_COUNT; page++) {
-            final int from = page * PAGE_LENGTH;
-            final int pageLength = Math.min(PAGE_LENGTH, payloadLength - from);
-            if ((pages & 1 << page) != 0 && pageLength > 0) {
-                payload.limit(start + from + pageLength).position(start + from);
-                run[0] = payload;
-                runCount = 1;
-                runPosition = receivedLength + from;
-                flushRun();
-            }
+    private void add(final ByteBuffer bytes) throws IOException {
+        final int count = bytes.remaining();
+        if (entry != null && (writer != null || (!old.continuesWith(bytes) && tryCreate()))) {
+            writer.add(bytes, receivedLength);
+        }
+        receivedLength += count;
+    }
+
+    private void flush() throws IOException {
+        if (writer != null) {
+            writer.flush();
         }
     }
 
-    private void flushRun() throws IOException {
-        if (runCount == 0) {
-            return;
+    /** Counts a chunk that the old copy no longer has. The file fails. */
+    void lose(final int count) {
+        receivedLength += count;
+        fail(new IOException(OLD_COPY_CHANGED));
+    }
+
+    private void fail(final IOException cause) {
+        if (entry != null) {
+            failure = cause;
+            release();
         }
-        if (channelPosition != runPosition) {
-            channel.position(runPosition);
-            channelPosition = runPosition;
-        }
-        final ByteBuffer last = run[runCount - 1];
-        while (last.hasRemaining()) {
-            channelPosition += channel.write(run, 0, runCount);
-        }
-        runCount = 0;
     }
 
     /**
@@ -194,7 +220,9 @@ public final class FileSink {
      */
     synchronized void force() throws IOException {
         try {
-            channel.force(false);
+            if (channel != null) {
+                channel.force(false);
+            }
         } catch (final ClosedChannelException e) {
             // committed or discarded in the meantime
         } catch (final IOException e) {
@@ -203,66 +231,128 @@ public final class FileSink {
         }
     }
 
+    /** Returns the volume that must be synced between {@link #seal} and {@link #place}, or null if there is none. */
+    Volumes.Volume volume() {
+        return volume;
+    }
+
+    OpenDirectory directory() {
+        return temporary.directory();
+    }
+
     /**
-     * Calls fsync and renames the file to its final name. The rename replaces an existing file atomically.
+     * Completes the file, sets its attributes and closes it. Calls fsync unless it has a {@link #volume}.
      *
-     * @param mode     permission bits.
-     * @param modified modification time.
-     * @throws IOException   if a system call fails; an existing file of that name is then unchanged.
+     * @return whether {@link #place} must follow. It need not for an equal or failed file.
+     * @throws IOException if the copy cannot continue. Call {@link #discard} then.
+     */
+    synchronized boolean seal(final int mode, final FileTime modified) throws IOException {
+        if (forceFailure != null) {
+            throw forceFailure;
+        }
+        if (isDiscarded) {
+            throw new ClosedChannelException();
+        }
+        final int keptMode = mode & CopiedModes.FILE_BITS;
+        if (entry == null || (writer == null && (tryKeep(keptMode, modified) || !tryCreate()))) {
+            return false;
+        }
+        if (old != null && !old.copyTo(writer)) {
+            fail(new IOException(OLD_COPY_CHANGED));
+            return false;
+        }
+        CloseHelper.close(old);
+        writer.end(length);
+        if (origin != null) {
+            origin.mark(temporary.place());
+        }
+        temporary.setTime(modified);
+        failure = temporary.trySetOwner(owner);
+        temporary.setMode(keptMode); // last, so that the group's rights never apply to another group
+        state = entries.needsStates() ? temporary.state() : null;
+        if (volume == null) {
+            channel.force(true);
+        }
+        channel.close();
+        return true;
+    }
+
+    private boolean tryKeep(final int mode, final FileTime modified) throws IOException {
+        if (remainingBytes() > 0
+                || (origin != null && !origin.isMarked(entry.place()))
+                || !old.tryKeep(entry, mode, modified, owner)) {
+            return false;
+        }
+        final TargetState before = old.state();
+        failure = before.hasOwner(owner) ? null : entry.trySetOwner(owner);
+        state = before.mode() == mode && before.hasTime(modified) && before.hasOwner(owner) ? before : entry.state();
+        if (volume == null) {
+            old.force();
+        }
+        isPlaced = true;
+        release();
+        return true;
+    }
+
+    /**
+     * Gives the durable file its name. The rename replaces an existing file atomically.
+     *
      * @throws FileTreeException if another source has sent a file of this name in the meantime.
      */
-    synchronized void commit(final int mode, final FileTime modified) throws IOException {
+    void place() {
         try {
-            if (forceFailure != null) {
-                throw forceFailure;
+            if (origin == null) {
+                temporary.renameTo(entry.name());
+            } else {
+                synchronized (SourceMark.class) { // if two sources send the same new name, the first one gets it
+                    origin.require(entry.place(), path());
+                    temporary.renameTo(entry.name());
+                }
             }
-            if (channelPosition < length) {
-                // The file ends with a hole. Writing a byte after the end and truncating sets the size without
-                // allocating a block.
-                final long past = (length + PAGE_LENGTH) / PAGE_LENGTH * PAGE_LENGTH;
-                zeros.limit(1).position(0);
-                channel.write(zeros, past);
-                channel.truncate(length);
+            if (state != null) {
+                final TargetState renamed = entry.state();
+                state = state.isSameFile(renamed) ? renamed : null;
             }
-            if (origin != null) {
-                origin.mark(temporary);
-            }
-            Files.getFileAttributeView(temporary, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-                    .setTimes(modified, null, null);
-            // Set the mode last, because the JDK must read the file to set its time.
-            OpenDirectory.setMode(temporary, mode & CopiedModes.FILE_BITS);
-            channel.force(true);
-            channel.close();
-            rename();
-            directory.close();
-        } catch (final IOException | RuntimeException e) {
-            discard();
-            throw e;
+            isPlaced = true;
+            release();
+        } catch (final IOException e) {
+            fail(e);
         }
     }
 
-    private void rename() throws IOException {
-        final Path place = directory.place(name);
-        if (Files.isDirectory(place, LinkOption.NOFOLLOW_LINKS)) {
-            throw new FileAlreadyExistsException(path().toString(), null, "is a directory");
+    /** Passes the result to the tree, on its thread. */
+    void report() {
+        if (isPlaced) {
+            entries.onFile(relative, stamp, state, writer == null);
+            if (replacesDirectory) {
+                entries.list(relative);
+            }
         }
-        if (origin == null) {
-            Files.move(temporary, place, StandardCopyOption.ATOMIC_MOVE);
+        if (failure != null) {
+            entries.fail(relative, failure);
+        }
+    }
+
+    /** Abandons the file. An existing copy stays as it is, and the file can be begun again. */
+    public void discard() {
+        isDiscarded = true;
+        release();
+    }
+
+    private void release() {
+        if (entry == null) {
             return;
         }
-        synchronized (SourceMark.class) { // if two sources send the same new name, the first one gets it
-            origin.require(place, path());
-            Files.move(temporary, place, StandardCopyOption.ATOMIC_MOVE);
-        }
-    }
-
-    /** Removes the temporary file. */
-    public void discard() {
-        try (directory) {
-            channel.close();
-            Files.deleteIfExists(temporary);
+        entry = null;
+        CloseHelper.quietCloseAll(old, channel);
+        try {
+            if (writer != null && !isPlaced) {
+                Files.deleteIfExists(temporary.place());
+            }
         } catch (final IOException e) {
             // the disk can fail again; TemporaryFiles.removeAbandoned removes the file later
+        } finally {
+            temporary.directory().close();
         }
     }
 }

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Keeps a directory open and finds names relative to it, not along its path. If another process replaces a directory on
@@ -38,7 +38,7 @@ public final class OpenDirectory implements AutoCloseable {
     private final Path path;
     private final Path place;
     private final int descriptor;
-    private final AtomicBoolean isClosed = new AtomicBoolean();
+    private final AtomicInteger userCount = new AtomicInteger(1);
 
     private OpenDirectory(final Path path, final Path place, final int descriptor) {
         this.path = path;
@@ -119,6 +119,17 @@ public final class OpenDirectory implements AutoCloseable {
                     : there.isSymbolicLink() ? "is a symbolic link" : "is not a directory";
             throw new FileSystemException(RawPath.printable(path), null, reason);
         }
+    }
+
+    /** Keeps the directory open until one more call of {@link #close}. */
+    OpenDirectory share() {
+        userCount.incrementAndGet();
+        return this;
+    }
+
+    /** Returns the file descriptor, or −1 on a system that uses paths. */
+    int descriptor() {
+        return descriptor;
     }
 
     /** Returns the path by which the directory was opened, for messages. */
@@ -235,7 +246,7 @@ public final class OpenDirectory implements AutoCloseable {
 
     @Override
     public void close() {
-        if (descriptor >= 0 && isClosed.compareAndSet(false, true)) {
+        if (descriptor >= 0 && userCount.decrementAndGet() == 0) {
             Descriptors.close(descriptor);
         }
     }

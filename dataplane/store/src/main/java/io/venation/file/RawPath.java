@@ -85,6 +85,10 @@ public final class RawPath {
         if (relative.length == 0) {
             return null;
         }
+        final String text = new String(relative, StandardCharsets.ISO_8859_1);
+        if (relative[0] != '/' && isAscii(text)) {
+            return Path.of(text);
+        }
         final StringBuilder uri = new StringBuilder("file:///x/");
         for (final byte b : relative) {
             if (b == '/') {
@@ -135,8 +139,22 @@ public final class RawPath {
         if (path.isAbsolute()) {
             return decode(path.toUri().getRawPath());
         }
+        final String text = path.toString();
+        if (isAscii(text)) { // toUri costs a system call
+            return text.getBytes(StandardCharsets.US_ASCII);
+        }
         final byte[] whole = decode(NOWHERE.resolve(path).toUri().getRawPath());
         return Arrays.copyOfRange(whole, NOWHERE_LENGTH, whole.length);
+    }
+
+    /** Returns whether a text has the same bytes in every locale. */
+    private static boolean isAscii(final String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) == 0 || text.charAt(i) > 0x7f) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static byte[] decode(final String rawPath) {

@@ -46,8 +46,15 @@ final class SystemCall {
 
     /** Returns an exception with the system's text for errno. */
     static IOException failure(final MemorySegment state, final Path path) {
-        return new FileSystemException(
-                path.toString(), null, Errors.text(state.get(ValueLayout.JAVA_INT, ERRNO_OFFSET)));
+        return new FileSystemException(path.toString(), null, text(errno(state)));
+    }
+
+    static int errno(final MemorySegment state) {
+        return state.get(ValueLayout.JAVA_INT, ERRNO_OFFSET);
+    }
+
+    static String text(final int errno) {
+        return Errors.text(errno);
     }
 
     /** Linked only when the first call fails. */

@@ -1,24 +1,19 @@
 package io.venation.file;
 
 import io.venation.file.internal.CopiedModes;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Instant;
-import java.util.Objects;
+import java.util.HashSet;
+import java.util.Set;
 import org.agrona.CloseHelper;
 
 /**
@@ -30,20 +25,15 @@ import org.agrona.CloseHelper;
  * <p>One thread: that of the receiving agent or of the restore.
  */
 public final class TargetFileTree implements AutoCloseable {
-    private static final byte LINK = 1;
-    private static final byte DIRECTORY = 2;
-    /** Original permissions of a directory that was made writable. */
-    private static final byte READ_ONLY = 3;
-
-    /** Records that one call of {@link #finish} reads. */
-    private static final int FINISH_LIMIT = 16;
-
-    private static final int OWNER_ALL = 0700;
-    private static final int WRITABLE = -1;
+    static final String IS_DIRECTORY = "is a directory, but the source has none there: move it away first";
+    /** The relative path of the source itself. */
+    private static final byte[] SOURCE = {};
+    /** A longer file gets its own fsync. */
+    private static final long BATCHED_LENGTH_LIMIT = 1 << 20;
     /** Stands for the unknown mode of a source. It takes no rights from an existing directory. */
     private static final int UNLIMITED = 0777;
     /** A directory gets the source's permissions last. Until then, only its owner can read it. */
-    private static final FileAttribute<?> UNTIL_FINISHED =
+    static final FileAttribute<?> PRIVATE_DIRECTORY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     private final OpenDirectory root;
@@ -51,24 +41,25 @@ public final class TargetFileTree implements AutoCloseable {
     private final boolean isFile;
     private final SourceMark origin;
     private final TemporaryFiles temporaries;
-    private final DataOutputStream spool;
-    private OpenDirectory parent;
-    private Path parentPath;
-    /** Permissions of the root before it was made writable, or {@link #WRITABLE}. */
+    private final CopiedEntries entries;
+    private final DirectoryCursor cursor;
+    /** For questions, which can run ahead of the writes. */
+    private final DirectoryCursor lookups;
+
+    private final Volumes volumes = new Volumes();
+    private final TargetFinisher finisher;
+    private final Set<ByteBuffer> failedDirectories = new HashSet<>();
+    private SurplusEntries surplus;
+    /** Permissions of the root before it was made writable, or {@link DirectoryModes#WRITABLE}. */
     private int rootMode;
 
-    private long refusedModeCount;
-
-    /** Reads the record for {@link #finish}, once for the links and once for the directories. */
-    private DataInputStream replayed;
-
-    private byte replayedKind = LINK;
+    private boolean isScanComplete;
     private boolean isRootDeferred;
     private boolean isFinished;
     private boolean isClosed;
 
     /**
-     * Opens a root.
+     * Opens a root with {@link TargetOptions#refusing}.
      *
      * @param root   absolute path of a directory, which is created if it does not exist.
      * @param top    path of the source's copy below the root; empty if the contents of the source go into the root
@@ -80,13 +71,24 @@ public final class TargetFileTree implements AutoCloseable {
      */
     public TargetFileTree(final Path root, final byte[] top, final boolean isFile, final SourceMark origin)
             throws IOException {
+        this(root, top, isFile, origin, TargetOptions.refusing());
+    }
+
+    /** Opens a root with options. */
+    public TargetFileTree(
+            final Path root,
+            final byte[] top,
+            final boolean isFile,
+            final SourceMark origin,
+            final TargetOptions options)
+            throws IOException {
         this.top = top;
         this.isFile = isFile;
         this.origin = origin;
         if (isFile || top.length > 0) {
             NewDirectories.create(root);
         } else {
-            NewDirectories.create(root, UNTIL_FINISHED);
+            NewDirectories.create(root, PRIVATE_DIRECTORY);
         }
         this.root = OpenDirectory.at(root);
         try {
@@ -94,7 +96,8 @@ public final class TargetFileTree implements AutoCloseable {
                 final Path name = inboxName(top);
                 origin.require(this.root.place(name), this.root.path(name));
             }
-            rootMode = isFile || top.length > 0 ? WRITABLE : allowWriting(this.root);
+            entries = new CopiedEntries(root, top, isFile, options);
+            rootMode = isFile || top.length > 0 ? DirectoryModes.WRITABLE : DirectoryModes.allowWriting(this.root);
             // Fail now if the root is unreadable. The force at the end must open it.
             FileChannel.open(this.root.place(), StandardOpenOption.READ).close();
             temporaries = new TemporaryFiles(this.root, isFile ? null : top);
@@ -105,10 +108,12 @@ public final class TargetFileTree implements AutoCloseable {
             this.root.close();
             throw e;
         }
-        spool = temporaries.out();
+        cursor = new DirectoryCursor(this.root);
+        lookups = new DirectoryCursor(this.root);
+        finisher = new TargetFinisher(this.root, temporaries, entries, volumes);
     }
 
-    private static Path inboxName(final byte[] name) {
+    static Path inboxName(final byte[] name) {
         final String defect = RawPath.defect(name);
         final Path path = defect == null ? RawPath.relative(name) : null;
         if (path == null || path.getNameCount() > 1) {
@@ -125,14 +130,20 @@ public final class TargetFileTree implements AutoCloseable {
 
     /** Does the same as {@link #begin()}. An existing directory loses the rights that the source's mode denies to other users. */
     public void begin(final int sourceMode) throws IOException {
-        if (top.length == 0) {
-            narrow(root, sourceMode);
-            rootMode = rootMode == WRITABLE ? WRITABLE : CopiedModes.narrowed(rootMode, sourceMode);
-        } else {
-            make(top, sourceMode);
-            if (origin != null) {
-                origin.mark(root.place(RawPath.relative(top)));
+        try {
+            if (top.length == 0) {
+                DirectoryModes.narrow(root, sourceMode);
+                rootMode = rootMode == DirectoryModes.WRITABLE
+                        ? DirectoryModes.WRITABLE
+                        : CopiedModes.narrowed(rootMode, sourceMode);
+            } else {
+                make(SOURCE, top, sourceMode);
+                if (origin != null) {
+                    origin.mark(root.place(RawPath.relative(top)));
+                }
             }
+        } catch (final IOException e) {
+            throw entries.failure(SOURCE, e);
         }
     }
 
@@ -142,7 +153,7 @@ public final class TargetFileTree implements AutoCloseable {
      * @return false if the root is common to several users, as {@code /tmp} is, or if its mode cannot be changed.
      */
     boolean tryBegin(final int sourceMode) throws IOException {
-        if (CopiedModes.isCommon(root.mode()) || !hasOwnerRights(root)) {
+        if (CopiedModes.isCommon(root.mode()) || !DirectoryModes.hasOwnerRights(root)) {
             return false;
         }
         begin(sourceMode);
@@ -155,114 +166,74 @@ public final class TargetFileTree implements AutoCloseable {
 
     /** Creates a directory. An existing one loses the rights that the source's mode denies to other users. */
     public void makeDirectory(final byte[] relative, final int sourceMode) throws IOException {
-        make(below(checked(relative)), sourceMode);
+        final byte[] path = entries.locate(relative);
+        if (isDropped(relative)) {
+            return;
+        }
+        try {
+            make(relative, path, sourceMode);
+        } catch (final IOException e) {
+            failedDirectories.add(ByteBuffer.wrap(relative.clone()));
+            entries.keep(relative, null);
+            entries.fail(relative, e);
+        }
     }
 
-    private void make(final byte[] target, final int sourceMode) throws IOException {
-        final Path path = RawPath.relative(target);
-        final OpenDirectory above = parent(path);
-        final Path place = above.place(path.getFileName());
-        try {
-            final BasicFileAttributes there = OpenDirectory.attributes(place);
-            if (there == null) {
-                Files.createDirectory(place, UNTIL_FINISHED);
-            } else if (there.isDirectory()) {
-                try (OpenDirectory directory = above.directory(path.getFileName())) {
-                    narrow(directory, sourceMode);
-                    final int mode = allowWriting(directory);
-                    if (mode != WRITABLE) {
-                        spool.writeByte(READ_ONLY);
-                        writeBytes(target);
-                        spool.writeInt(mode);
-                    }
+    private void make(final byte[] relative, final byte[] path, final int sourceMode) throws IOException {
+        final TargetEntry entry = cursor.require(path);
+        final TargetState there = entry.state();
+        entries.keep(relative, there);
+        entries.list(relative);
+        if (there == null || !there.isDirectory()) {
+            if (there != null) {
+                if (!entries.options().replacesKinds) {
+                    throw new KindConflict("is not a directory, but the source has one there: move it away first");
                 }
-            } else {
-                throw conflict(path, "is not a directory, but the source has one there");
+                Files.delete(entry.place());
             }
-        } catch (final IOException e) {
-            throw failed(path, e);
+            Files.createDirectory(entry.place(), PRIVATE_DIRECTORY);
+        } else if (!DirectoryModes.isReady(there.mode(), sourceMode)) {
+            try (OpenDirectory directory = entry.directory().directory(entry.name())) {
+                DirectoryModes.narrow(directory, sourceMode);
+                final int mode = DirectoryModes.allowWriting(directory);
+                if (mode != DirectoryModes.WRITABLE) {
+                    finisher.defer(new DeferredEntry(
+                            DeferredEntry.Kind.READ_ONLY, relative, DeferredEntry.NO_TEXT, mode, null, null));
+                }
+            }
         }
     }
 
-    /** The rights do not return after a failure, because the files that were written stay. */
-    private static void narrow(final OpenDirectory directory, final int sourceMode) {
-        try {
-            applyMode(directory, CopiedModes.narrowed(directory.mode(), sourceMode));
-        } catch (final IOException e) {
-            throw new FileTreeException(
-                    RawPath.printable(directory.path())
-                            + ": is open to more users than the copy may be, and its mode cannot be changed ("
-                            + FileCommitter.reason(e) + "): choose a new directory",
-                    e);
+    /** Returns whether an entry is a directory that has failed, or is below one. */
+    private boolean isDropped(final byte[] relative) {
+        for (int end = relative.length; end > 0 && !failedDirectories.isEmpty(); end--) {
+            if ((end == relative.length || relative[end] == '/')
+                    && failedDirectories.contains(ByteBuffer.wrap(relative, 0, end))) {
+                return true;
+            }
         }
-    }
-
-    /** Sets a mode. Returns false if the system has refused sticky or setgid, which it can do without an error. */
-    private static boolean applyMode(final OpenDirectory directory, final int mode) throws IOException {
-        if (directory.mode() == mode) {
-            return true;
-        }
-        if (!trySetMode(directory, mode) && !trySetMode(directory, mode & ~CopiedModes.SETGID)) {
-            directory.setMode(CopiedModes.plain(mode));
-        }
-        final int refused = mode & ~CopiedModes.FILE_BITS & ~directory.mode();
-        if ((refused & CopiedModes.STICKY) != 0) {
-            directory.setMode(CopiedModes.plain(mode));
-        }
-        return refused == 0;
-    }
-
-    /** Sets the time as a test. That needs the same rights as chmod, which would clear setgid for a user outside the group. */
-    private static boolean hasOwnerRights(final OpenDirectory directory) {
-        try {
-            Files.setLastModifiedTime(directory.place(), Files.getLastModifiedTime(directory.place()));
-            return true;
-        } catch (final IOException _) {
-            return false;
-        }
-    }
-
-    private static boolean trySetMode(final OpenDirectory directory, final int mode) {
-        try {
-            directory.setMode(mode);
-            return true;
-        } catch (final IOException _) {
-            return false;
-        }
+        return false;
     }
 
     /** Returns the number of finished directories on which the system has not set sticky or setgid. */
     public long refusedModeCount() {
-        return refusedModeCount;
+        return finisher.refusedModeCount();
+    }
+
+    /** Returns the number of committed files that were not written, because the target had the same bytes. */
+    public long equalCount() {
+        return entries.equalCount();
     }
 
     /** Gives the root its mode after {@link #finish}, and leaves its time as it is. */
     void endRoot(final int mode) throws IOException {
-        endDirectory(null, mode, null);
-        rootMode = WRITABLE;
+        finisher.endDirectory(SOURCE, mode, null, null);
+        volumes.sync();
+        rootMode = DirectoryModes.WRITABLE;
     }
 
     /**
-     * Makes a read-only directory writable for its owner, as {@code rsync -a} does, until it gets the source's
-     * permissions.
-     *
-     * @return its previous permissions, or {@link #WRITABLE} if they have not changed.
-     */
-    private static int allowWriting(final OpenDirectory directory) throws IOException {
-        final int mode = directory.mode();
-        if ((mode & OWNER_ALL) == OWNER_ALL) {
-            return WRITABLE;
-        }
-        try {
-            directory.setMode(mode | OWNER_ALL);
-            return mode;
-        } catch (final IOException e) {
-            return WRITABLE; // it has another owner; if it is not writable, the first file reports the error
-        }
-    }
-
-    /**
-     * Returns whether a file is in place.
+     * Returns whether a file is in place. If so, it counts as part of the copy.
      *
      * @param relative path of the file in the source.
      * @param length   bytes.
@@ -273,233 +244,182 @@ public final class TargetFileTree implements AutoCloseable {
      */
     public boolean isInPlace(
             final byte[] relative, final long length, final int mode, final FileTime modified, final FileTime since) {
-        final Path path = RawPath.relative(isFile ? top : below(checked(relative)));
-        try (OpenDirectory directory = root.below(path.getParent())) {
-            final Path place = directory.place(path.getFileName());
-            final BasicFileAttributes there = OpenDirectory.attributes(place);
-            if (there == null || !there.isRegularFile()) {
-                return false;
-            }
-            final FileState state = FileState.of(place, LinkOption.NOFOLLOW_LINKS);
-            return state.size() == length
-                    && state.mode() == mode
-                    && state.modified().equals(modified.toInstant())
-                    && state.changed().compareTo(since) >= 0;
-        } catch (final IOException e) {
+        final TargetState there = lookups.tryState(entries.locateFile(relative));
+        if (there == null
+                || !there.isFile()
+                || there.size() != length
+                || there.mode() != mode
+                || !there.hasTime(modified)
+                || there.changed().isBefore(since.toInstant())) {
             return false;
+        }
+        entries.onFile(relative, null, there, false);
+        return true;
+    }
+
+    /**
+     * Returns whether an earlier run has verified a file from the same state of its source, and the copy has not changed since. If so, it
+     * counts as part of this copy. The call may precede {@link #makeDirectory} of its directory.
+     *
+     * @param stamp as for {@link FileSink#stamp}: any bytes that change when the source changes.
+     * @param owner that the file must have, or null.
+     */
+    public boolean keepIfUnchanged(final byte[] relative, final byte[] stamp, final Owner owner) {
+        return entries.keepIfUnchanged(relative, stamp, owner, lookups.tryState(entries.locateFile(relative)));
+    }
+
+    /** Protects an entry and its contents from deletion, because the source has it but does not send it. */
+    public void keep(final byte[] relative) {
+        if (entries.deletes()) {
+            entries.keep(relative, lookups.tryState(entries.locateDirectory(relative)));
         }
     }
 
-    public FileSink beginFile(final byte[] relative, final long length) throws IOException {
-        final Path path = RawPath.relative(isFile ? top : below(checked(relative)));
-        final OpenDirectory directory = parent(path);
-        try {
-            requireReplaceable(path);
-            return new FileSink(
-                    directory.below(null), path.getFileName(), temporaries.next(), length, isFile ? origin : null);
-        } catch (final IOException e) {
-            throw failed(path, e);
+    /** Returns the length of the existing copy of a file, or −1 if there is none. */
+    public long oldLength(final byte[] relative) {
+        final TargetState there = lookups.tryState(entries.locateFile(relative));
+        return there != null && there.isFile() ? there.size() : -1;
+    }
+
+    /** Makes {@code chunks} search the existing copy of a file. If there is no readable one, it finds nothing. */
+    public void openOldChunks(final byte[] relative, final OldChunks chunks) {
+        chunks.close();
+        final long length = oldLength(relative);
+        final FileChannel channel =
+                length > 0 ? lookups.require(entries.locateFile(relative)).tryRead() : null;
+        if (channel != null) {
+            chunks.open(channel, length);
         }
+    }
+
+    /** Begins a file. If it has failed and the copy continues, the sink drops its bytes; use it like any other. */
+    public FileSink beginFile(final byte[] relative, final long length) throws IOException {
+        final byte[] path = entries.locateFile(relative);
+        final FileSink sink = new FileSink(entries, relative.clone(), length);
+        if (isDropped(relative)) {
+            return sink;
+        }
+        try {
+            TargetEntry entry = cursor.require(path);
+            final TargetState there = requireReplaceable(relative, entry);
+            if (there != null && there.isDirectory()) {
+                entry = entry.sibling(temporaries.next());
+                finisher.defer(new DeferredEntry(
+                        DeferredEntry.Kind.FILE, relative, RawPath.name(entry.name()), 0, null, null));
+            }
+            sink.open(
+                    entry,
+                    there,
+                    temporaries.next(),
+                    isFile ? origin : null,
+                    length <= BATCHED_LENGTH_LIMIT ? volumes.next(entry.directory()) : null);
+        } catch (final IOException e) {
+            entries.fail(relative, e);
+        }
+        return sink;
+    }
+
+    /** Returns the state of the entry that a file or link replaces, or null if there is none. */
+    private TargetState requireReplaceable(final byte[] relative, final TargetEntry entry) throws IOException {
+        entries.keep(relative, null);
+        final TargetState there = entry.state();
+        entries.keep(relative, there);
+        if (there == null || there.isFile() || there.isLink()) {
+            return there;
+        }
+        if (!entries.options().replacesKinds
+                || (isFile && !there.isDirectory())) { // a user can name /dev/null as the target
+            throw new KindConflict(
+                    there.isDirectory() ? IS_DIRECTORY : "is a FIFO, socket or device: move it away first");
+        }
+        if (there.isDirectory() && !entries.deletes() && !SourceMark.isEmpty(entry.place())) {
+            throw new KindConflict(isFile ? IS_DIRECTORY : TargetFinisher.HAS_CONTENTS);
+        }
+        return there;
     }
 
     /** Returns the attributes of an entry of the directory tree, or null if there is none. */
     BasicFileAttributes attributes(final byte[] relative) throws IOException {
-        final Path path = RawPath.relative(below(checked(relative)));
-        return OpenDirectory.attributes(parent(path).place(path.getFileName()));
+        return OpenDirectory.attributes(cursor.require(entries.locate(relative)).place());
     }
 
     public void deferLink(final byte[] relative, final byte[] text, final FileTime modified) throws IOException {
-        final byte[] target = below(checked(relative));
-        requireReplaceable(RawPath.relative(target));
-        spool.writeByte(LINK);
-        writeBytes(target);
-        writeBytes(text);
-        writeTime(modified);
+        deferLink(relative, text, modified, null);
+    }
+
+    /** Creates a symbolic link after all files are in place. {@code owner} can be null. */
+    public void deferLink(final byte[] relative, final byte[] text, final FileTime modified, final Owner owner)
+            throws IOException {
+        defer(new DeferredEntry(DeferredEntry.Kind.LINK, relative, text, 0, modified, owner));
+    }
+
+    /** Gives a file another name after all files are in place. The entry fails unless {@code original} is a verified file of this copy. */
+    public void deferHardLink(final byte[] relative, final byte[] original) throws IOException {
+        entries.locate(original);
+        defer(new DeferredEntry(DeferredEntry.Kind.HARD_LINK, relative, original, 0, null, null));
+    }
+
+    private void defer(final DeferredEntry link) throws IOException {
+        final byte[] path = entries.locate(link.relative);
+        if (isDropped(link.relative)) {
+            return;
+        }
+        try {
+            final TargetState there = requireReplaceable(link.relative, cursor.require(path));
+            if (there != null && there.isDirectory()) {
+                entries.list(link.relative);
+            }
+        } catch (final IOException e) {
+            entries.fail(link.relative, e);
+            return;
+        }
+        finisher.defer(link);
     }
 
     /**
      * Sets the permissions and time of a directory after all files are in place. An empty path means the source itself.
      */
     public void deferDirectory(final byte[] relative, final int mode, final FileTime modified) throws IOException {
-        final byte[] target = relative.length == 0 ? top : below(checked(relative));
-        if (target.length > 0) {
-            parent(RawPath.relative(target));
-        } else {
-            isRootDeferred = true;
+        deferDirectory(relative, mode, modified, null);
+    }
+
+    /** Also sets the owner, unless it is null. */
+    public void deferDirectory(final byte[] relative, final int mode, final FileTime modified, final Owner owner)
+            throws IOException {
+        final byte[] path = entries.locateDirectory(relative);
+        if (!isDropped(relative)) {
+            cursor.require(path);
+            isRootDeferred |= path.length == 0;
+            finisher.defer(new DeferredEntry(
+                    DeferredEntry.Kind.DIRECTORY, relative, DeferredEntry.NO_TEXT, mode, modified, owner));
         }
-        spool.writeByte(DIRECTORY);
-        writeBytes(target);
-        spool.writeInt(mode);
-        writeTime(modified);
+    }
+
+    /** Confirms that this tree knows all entries of the source. Only then does {@link #finish} delete others. */
+    public void confirmCompleteScan() {
+        isScanComplete = true;
     }
 
     /**
-     * Creates the links, then sets the metadata of the directories and calls fsync, children before parents. Each call does a part of
-     * this work, so that the caller can serve others in between.
+     * Deletes surplus entries, creates the links, sets the metadata of the directories and makes all durable. Call it when {@link
+     * FileCommitter#isDone} has returned true. Each call does a part of this work, so that the caller can serve others in between.
      *
      * @return whether all is done. Otherwise call this method again, and no other one except {@link #close}.
      * @throws IOException if a system call fails.
      */
     public boolean finish() throws IOException {
-        for (int i = 0; i < FINISH_LIMIT && !isFinished; i++) {
-            if (replayed == null) {
-                replayed = temporaries.in();
+        if (surplus == null && isScanComplete && entries.deletes()) {
+            surplus = new SurplusEntries(root, entries, false);
+        }
+        if (!isFinished && (surplus == null || surplus.step()) && finisher.step()) {
+            volumes.sync();
+            try (FileChannel channel = FileChannel.open(root.place(), StandardOpenOption.READ)) {
+                channel.force(true);
             }
-            if (replay(replayed, replayedKind)) {
-                continue;
-            }
-            replayed = null;
-            if (replayedKind == LINK) {
-                temporaries.removeRecord(); // a later removal would change the root's time
-                replayedKind = DIRECTORY;
-            } else {
-                force(root);
-                isFinished = true;
-            }
+            entries.saveIndex();
+            isFinished = true;
         }
         return isFinished;
-    }
-
-    /** Reads the next record, and applies it if its kind is {@code wanted}. Returns false at the end. */
-    private boolean replay(final DataInputStream in, final byte wanted) throws IOException {
-        final byte kind;
-        try {
-            kind = in.readByte();
-        } catch (final EOFException e) {
-            return false;
-        }
-        final Path path = RawPath.relative(readBytes(in));
-        final byte[] text = kind == LINK ? readBytes(in) : null;
-        final int mode = kind == LINK ? 0 : in.readInt();
-        final FileTime modified = kind == READ_ONLY ? null : readTime(in);
-        if (kind == wanted) {
-            try {
-                switch (kind) {
-                    case LINK -> makeLink(path, text, modified);
-                    case DIRECTORY -> endDirectory(path, mode, modified);
-                    default -> setMode(path, mode);
-                }
-            } catch (final IOException e) {
-                throw failed(path, e);
-            }
-        }
-        return true;
-    }
-
-    private void makeLink(final Path path, final byte[] text, final FileTime modified) throws IOException {
-        requireReplaceable(path);
-        final OpenDirectory directory = parent(path);
-        final Path temporary = directory.place(temporaries.next());
-        SymbolicLink.create(temporary, text);
-        try {
-            Files.getFileAttributeView(temporary, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-                    .setTimes(modified, null, null);
-            Files.move(temporary, directory.place(path.getFileName()), StandardCopyOption.ATOMIC_MOVE);
-        } catch (final IOException e) {
-            Files.deleteIfExists(temporary);
-            throw e;
-        }
-    }
-
-    private void endDirectory(final Path path, final int mode, final FileTime modified) throws IOException {
-        if (path != null && !Files.isDirectory(parent(path).place(path.getFileName()), LinkOption.NOFOLLOW_LINKS)) {
-            throw conflict(path, "is not a directory any more");
-        }
-        // Open the channel first, because the new mode can forbid reading.
-        try (OpenDirectory directory = root.below(path);
-                FileChannel channel = FileChannel.open(directory.place(), StandardOpenOption.READ)) {
-            Files.getFileAttributeView(directory.place(), BasicFileAttributeView.class)
-                    .setTimes(modified, null, null);
-            if (!applyMode(directory, mode & CopiedModes.DIRECTORY_BITS)) {
-                refusedModeCount++;
-            }
-            channel.force(true);
-        }
-    }
-
-    private void setMode(final Path path, final int mode) throws IOException {
-        try (OpenDirectory directory = root.below(path)) {
-            directory.setMode(mode);
-        }
-    }
-
-    private static void force(final OpenDirectory directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory.place(), StandardOpenOption.READ)) {
-            channel.force(true);
-        }
-    }
-
-    /** Returns a path of the manifest if it stays inside the target. */
-    private static byte[] checked(final byte[] relative) {
-        final String defect = RawPath.defect(relative);
-        if (defect != null) {
-            throw new FileTreeException(
-                    "path " + RawPath.printable(relative) + " in the manifest " + defect + ": refused");
-        }
-        return relative;
-    }
-
-    private byte[] below(final byte[] relative) {
-        return RawPath.below(top, relative);
-    }
-
-    /** Returns the parent directory of a path. It stays open until the next call with another parent. */
-    private OpenDirectory parent(final Path path) {
-        final Path wanted = path.getParent();
-        if (parent == null || !Objects.equals(wanted, parentPath)) {
-            CloseHelper.close(parent);
-            parent = null;
-            try {
-                parent = root.below(wanted);
-            } catch (final IOException e) {
-                final String folder = e instanceof final FileSystemException failure ? failure.getFile() : "";
-                throw new FileTreeException(
-                        "path " + RawPath.printable(path) + ": its folder " + folder + " " + FileCommitter.reason(e)
-                                + "; nothing is written through it",
-                        e);
-            }
-            parentPath = wanted;
-        }
-        return parent;
-    }
-
-    private void requireReplaceable(final Path path) throws IOException {
-        final BasicFileAttributes there = OpenDirectory.attributes(parent(path).place(path.getFileName()));
-        if (there != null && there.isDirectory()) {
-            throw conflict(path, "is a directory, but the source has none there");
-        }
-        if (there != null && there.isOther()) {
-            throw conflict(path, "is a FIFO, socket or device");
-        }
-    }
-
-    private FileTreeException conflict(final Path path, final String what) {
-        return new FileTreeException(RawPath.printable(root.path(path)) + " " + what + ": move it away first");
-    }
-
-    /**
-     * Replaces the path in an exception of the JDK: the paths of {@link OpenDirectory#place} mean nothing to a user.
-     */
-    private FileTreeException failed(final Path path, final IOException e) {
-        return new FileTreeException(path == null ? root.path() : root.path(path), e);
-    }
-
-    private void writeTime(final FileTime modified) throws IOException {
-        spool.writeLong(modified.toInstant().getEpochSecond());
-        spool.writeInt(modified.toInstant().getNano());
-    }
-
-    private static FileTime readTime(final DataInputStream in) throws IOException {
-        return FileTime.from(Instant.ofEpochSecond(in.readLong(), in.readInt()));
-    }
-
-    private void writeBytes(final byte[] bytes) throws IOException {
-        spool.writeInt(bytes.length);
-        spool.write(bytes);
-    }
-
-    private static byte[] readBytes(final DataInputStream in) throws IOException {
-        return in.readNBytes(in.readInt());
     }
 
     /** Closes the directories. Read-only directories without new permissions get their original ones back. */
@@ -510,17 +430,13 @@ public final class TargetFileTree implements AutoCloseable {
         }
         isClosed = true;
         try {
-            if (!isFinished) {
-                final DataInputStream in = temporaries.in();
-                while (replay(in, READ_ONLY)) {
-                    // until the end
-                }
-            }
-            if (rootMode != WRITABLE && !(isFinished && isRootDeferred)) {
+            CloseHelper.close(surplus);
+            finisher.close();
+            if (rootMode != DirectoryModes.WRITABLE && !(isFinished && isRootDeferred)) {
                 root.setMode(rootMode);
             }
         } finally {
-            CloseHelper.closeAll(parent, temporaries, root);
+            CloseHelper.closeAll(cursor, lookups, volumes, temporaries, root);
         }
     }
 }

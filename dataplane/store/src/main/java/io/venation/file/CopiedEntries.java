@@ -1,0 +1,195 @@
+package io.venation.file;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.stream.IntStream;
+import org.agrona.collections.Long2LongHashMap;
+import org.agrona.collections.LongHashSet;
+
+/**
+ * Records what has become of the entries of one copy, as far as deletion, hard links and the index need it, and reports failures. Paths are
+ * relative to the source. One thread.
+ */
+final class CopiedEntries {
+    /** EIO, ENOMEM, ENFILE, EMFILE, ENOSPC, EROFS and EDQUOT would also hit the next entries. */
+    private static final int[] FATAL_ERRORS = {5, 12, 23, 24, 28, 30, 122};
+
+    private static final byte[] NO_STAMP = {};
+
+    private final Path root;
+    private final byte[] top;
+    private final boolean isFile;
+    private final TargetOptions options;
+    private final TargetIndex index;
+    private final long seed = new SecureRandom().nextLong();
+    /** Paths and inodes that the source has. A file system that ignores case can list an entry under another name. */
+    private final LongHashSet kept = new LongHashSet();
+    /** Directories whose contents at the source are known. */
+    private final LongHashSet listed = new LongHashSet();
+    /** The inodes of the verified files, by path. */
+    private final Long2LongHashMap verified = new Long2LongHashMap(0);
+
+    private long equalCount;
+
+    CopiedEntries(final Path root, final byte[] top, final boolean isFile, final TargetOptions options) {
+        this.root = root;
+        this.top = top;
+        this.isFile = isFile;
+        this.options = options;
+        final Path copy = RawPath.resolve(root, top);
+        index = options.indexDirectory == null || options.indexDirectory.startsWith(copy)
+                ? null
+                : new TargetIndex(options.indexDirectory, copy);
+    }
+
+    TargetOptions options() {
+        return options;
+    }
+
+    boolean deletes() {
+        return options.protection != null && !isFile;
+    }
+
+    /** Returns whether {@link #onFile} needs the state of a file. */
+    boolean needsStates() {
+        return index != null || options.hasHardLinks || deletes();
+    }
+
+    /** Returns the path of an entry below the root. Refuses a path that leaves the copy. */
+    byte[] locate(final byte[] relative) {
+        final String defect = RawPath.defect(relative);
+        if (defect != null) {
+            throw new FileTreeException(
+                    "path " + RawPath.printable(relative) + " in the manifest " + defect + ": refused");
+        }
+        return RawPath.below(top, relative);
+    }
+
+    byte[] locateFile(final byte[] relative) {
+        return isFile ? top : locate(relative);
+    }
+
+    byte[] locateDirectory(final byte[] relative) {
+        return relative.length == 0 ? top : locate(relative);
+    }
+
+    private long key(final byte[] relative) {
+        return Fingerprint.of(seed, relative);
+    }
+
+    private long key(final TargetState state) {
+        return Fingerprint.add(Fingerprint.add(~seed, state.device()), state.inode()) | 1;
+    }
+
+    /** Protects an entry and its contents from deletion. {@code state} can be null. */
+    void keep(final byte[] relative, final TargetState state) {
+        if (deletes()) {
+            kept.add(key(relative));
+            listed.remove(key(relative));
+            if (state != null && (state.isDirectory() || state.linkCount() == 1)) {
+                kept.add(key(state));
+            }
+        }
+    }
+
+    /** Permits deletion in a directory that is kept. */
+    void list(final byte[] relative) {
+        if (deletes()) {
+            listed.add(key(relative));
+        }
+    }
+
+    boolean isKept(final byte[] relative) {
+        return kept.contains(key(relative));
+    }
+
+    boolean isKept(final TargetState state) {
+        return kept.contains(key(state));
+    }
+
+    boolean isListed(final byte[] relative) {
+        return listed.contains(key(relative));
+    }
+
+    boolean keepIfUnchanged(final byte[] relative, final byte[] stamp, final Owner owner, final TargetState state) {
+        if (index == null
+                || state == null
+                || !state.isFile()
+                || !state.hasOwner(owner)
+                || !index.confirm(relative, stamp, state)) {
+            return false;
+        }
+        onFile(relative, null, state, false);
+        return true;
+    }
+
+    /** Records a verified file. {@code stamp} and {@code state} can be null. */
+    void onFile(final byte[] relative, final byte[] stamp, final TargetState state, final boolean wasEqual) {
+        equalCount += wasEqual ? 1 : 0;
+        keep(relative, state);
+        if (state != null && options.hasHardLinks) {
+            verified.put(key(relative), key(state));
+        }
+        if (state != null && stamp != null && index != null) {
+            index.put(relative, stamp, state);
+        }
+    }
+
+    long equalCount() {
+        return equalCount;
+    }
+
+    boolean isVerified(final byte[] relative, final TargetState state) {
+        return state != null && state.isFile() && verified.get(key(relative)) == key(state);
+    }
+
+    /** Records the change time that a file got from a new hard link. */
+    void onLinked(final byte[] relative, final TargetState before, final TargetState after) {
+        if (index != null && before.isSameFile(after)) {
+            index.update(relative, before, after);
+        }
+    }
+
+    /** Returns whether an earlier run has made a directory durable in this state. */
+    boolean isDurable(final byte[] relative, final TargetState state) {
+        return index != null && index.confirm(relative, NO_STAMP, state);
+    }
+
+    void onDirectory(final byte[] relative, final TargetEntry directory) throws IOException {
+        if (index != null && relative.length > 0) { // each run changes the root, by its record
+            index.put(relative, NO_STAMP, directory.existingState());
+        }
+    }
+
+    void saveIndex() {
+        if (index != null) {
+            index.save();
+        }
+    }
+
+    /** Reports the failure of an entry, or throws it if the copy cannot continue. */
+    void fail(final byte[] relative, final IOException cause) {
+        if (isFatal(cause)) {
+            throw failure(relative, cause);
+        }
+        options.onFailure.accept(relative, failure(relative, cause));
+    }
+
+    FileTreeException failure(final byte[] relative, final IOException cause) {
+        return cause instanceof KindConflict
+                ? new FileTreeException(RawPath.printable(path(relative)) + " " + cause.getMessage(), cause)
+                : new FileTreeException(path(relative), cause);
+    }
+
+    /** Returns the absolute path of an entry, for messages. */
+    Path path(final byte[] relative) {
+        return RawPath.resolve(root, isFile || relative.length == 0 ? top : RawPath.below(top, relative));
+    }
+
+    /** Compares texts, because the exceptions of the JDK have no error number. */
+    private static boolean isFatal(final IOException cause) {
+        final String reason = FileCommitter.reason(cause);
+        return IntStream.of(FATAL_ERRORS).anyMatch(errno -> reason.contains(SystemCall.text(errno)));
+    }
+}

@@ -1,0 +1,152 @@
+package io.venation.file;
+
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import org.agrona.CloseHelper;
+
+/**
+ * Deletes the entries of a copy that its source lacks, in steps. It keeps protected entries, temporary files, mount points, and the
+ * directories that contain them. It follows no symbolic link and holds no list of names. One thread.
+ */
+final class SurplusEntries implements AutoCloseable {
+    private static final int STEP_COUNT = 256;
+
+    private static final class Level {
+        byte[] path;
+        OpenDirectory directory;
+        long device;
+        DirectoryStream<Path> stream;
+        Iterator<Path> names;
+        int mode = DirectoryModes.WRITABLE;
+        /** The directory in its parent, or null if it stays. */
+        TargetEntry surplus;
+    }
+
+    private final CopiedEntries entries;
+    private final boolean isDryRun;
+    private final Deque<Level> levels = new ArrayDeque<>();
+
+    SurplusEntries(final OpenDirectory root, final CopiedEntries entries, final boolean isDryRun) throws IOException {
+        this.entries = entries;
+        this.isDryRun = isDryRun;
+        final byte[] top = {};
+        if (!entries.isKept(top) || entries.isListed(top)) {
+            enter(top, root.below(RawPath.relative(entries.locateDirectory(top))), null);
+        }
+    }
+
+    /** Does a part of the work, and returns whether all is done. */
+    boolean step() {
+        for (int i = 0; i < STEP_COUNT && !levels.isEmpty(); i++) {
+            final Level level = levels.element();
+            byte[] path = level.path;
+            try {
+                if (hasNext(level)) {
+                    final Path name = level.names.next().getFileName();
+                    path = RawPath.below(level.path, RawPath.name(name));
+                    visit(level, path, new TargetEntry(level.directory, name));
+                } else {
+                    leave();
+                    if (level.surplus != null) {
+                        delete(path, level.surplus);
+                    }
+                }
+            } catch (final NoSuchFileException _) {
+                // another process has removed it
+            } catch (final IOException e) {
+                keepParents();
+                entries.fail(
+                        path,
+                        new IOException("surplus entries cannot be deleted (" + FileCommitter.reason(e) + ")", e));
+            }
+        }
+        return levels.isEmpty();
+    }
+
+    private static boolean hasNext(final Level level) throws IOException {
+        try {
+            return level.names.hasNext();
+        } catch (final DirectoryIteratorException e) {
+            level.names = List.<Path>of().iterator();
+            throw e.getCause();
+        }
+    }
+
+    private void visit(final Level level, final byte[] path, final TargetEntry entry) throws IOException {
+        final boolean isKept = entries.isKept(path);
+        if ((isKept && !entries.isListed(path)) || entry.name().toString().startsWith(TemporaryFiles.PREFIX)) {
+            keepParents();
+            return;
+        }
+        final TargetState state = entry.existingState();
+        final boolean isProtected = entries.options().protection.covers(path, state.isDirectory());
+        if (isKept && state.isDirectory() && !isProtected) {
+            keepParents();
+            enter(path, level.directory.directory(entry.name()), null);
+        } else if (isKept
+                || isProtected
+                || entries.isKept(state)
+                || (state.isDirectory() && state.device() != level.device)) {
+            keepParents();
+        } else if (state.isDirectory()) {
+            enter(path, level.directory.directory(entry.name()), entry);
+        } else {
+            delete(path, entry);
+        }
+    }
+
+    private void keepParents() {
+        for (final Level level : levels) {
+            level.surplus = null;
+        }
+    }
+
+    private void delete(final byte[] path, final TargetEntry entry) throws IOException {
+        if (!isDryRun) {
+            Files.delete(entry.place());
+        }
+        entries.options().onDeleted.accept(path);
+    }
+
+    private void enter(final byte[] path, final OpenDirectory directory, final TargetEntry surplus) throws IOException {
+        final Level level = new Level();
+        level.path = path;
+        level.directory = directory;
+        level.surplus = surplus;
+        levels.push(level);
+        try {
+            level.device = new TargetEntry(directory, null).existingState().device();
+            level.mode = isDryRun ? DirectoryModes.WRITABLE : DirectoryModes.allowWriting(directory);
+            level.stream = Files.newDirectoryStream(directory.place());
+            level.names = level.stream.iterator();
+        } catch (final IOException e) {
+            leave();
+            throw e;
+        }
+    }
+
+    private void leave() throws IOException {
+        final Level level = levels.pop();
+        try (OpenDirectory directory = level.directory) {
+            CloseHelper.quietClose(level.stream);
+            if (level.mode != DirectoryModes.WRITABLE) {
+                directory.setMode(level.mode);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        while (!levels.isEmpty()) {
+            CloseHelper.quietClose(this::leave);
+        }
+    }
+}

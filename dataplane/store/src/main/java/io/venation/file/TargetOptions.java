@@ -1,0 +1,68 @@
+package io.venation.file;
+
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** Selects what a {@link TargetFileTree} does beyond writing entries. All paths are relative to the source. One thread. */
+public final class TargetOptions {
+    /** Selects the entries that are never deleted. */
+    @FunctionalInterface
+    public interface Protection {
+        boolean covers(byte[] relative, boolean isDirectory);
+    }
+
+    final BiConsumer<byte[], FileTreeException> onFailure;
+    boolean replacesKinds = true;
+    /** Null if nothing is deleted. */
+    Protection protection;
+
+    Consumer<byte[]> onDeleted;
+    boolean hasHardLinks;
+    /** Null if there is no index. */
+    Path indexDirectory;
+
+    /**
+     * Creates options with which an entry replaces one of another kind.
+     *
+     * @param onFailure receives each entry that cannot be written, on the thread of the tree. The copy continues unless it throws. The
+     *     entries in a failed directory are dropped without a call. Errors that affect all entries, such as a full disk, are thrown instead.
+     */
+    public TargetOptions(final BiConsumer<byte[], FileTreeException> onFailure) {
+        this.onFailure = Objects.requireNonNull(onFailure);
+    }
+
+    /** Returns options that end the copy at the first failure, and at an entry of another kind. */
+    public static TargetOptions refusing() {
+        final TargetOptions options = new TargetOptions((_, failure) -> {
+            throw failure;
+        });
+        options.replacesKinds = false;
+        return options;
+    }
+
+    /** Deletes the entries that the source lacks, after {@link TargetFileTree#confirmCompleteScan}. */
+    public TargetOptions delete(final Protection protection, final Consumer<byte[]> onDeleted) {
+        this.protection = Objects.requireNonNull(protection);
+        this.onDeleted = Objects.requireNonNull(onDeleted);
+        return this;
+    }
+
+    /** Permits {@link TargetFileTree#deferHardLink}. */
+    public TargetOptions hardLinks() {
+        hasHardLinks = true;
+        return this;
+    }
+
+    /** Keeps the index for {@link TargetFileTree#keepIfUnchanged} in the cache directory of the user. */
+    public TargetOptions incremental() {
+        return incremental(TargetIndex.defaultDirectory());
+    }
+
+    /** Keeps the index for {@link TargetFileTree#keepIfUnchanged} in a directory outside the copy. */
+    public TargetOptions incremental(final Path indexDirectory) {
+        this.indexDirectory = indexDirectory;
+        return this;
+    }
+}

@@ -1,0 +1,117 @@
+package io.venation.file;
+
+import io.venation.file.internal.CopiedModes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Arrays;
+import org.agrona.CloseHelper;
+
+/** Finds what a {@link TargetFileTree} would change, for a dry run. It creates and changes nothing, and reads no contents. One thread. */
+public final class TargetPreview implements AutoCloseable {
+    private final CopiedEntries entries;
+    /** Null if the root does not exist. */
+    private final OpenDirectory root;
+
+    private final DirectoryCursor cursor;
+    private SurplusEntries surplus;
+
+    /** Takes the arguments of a {@link TargetFileTree}, and refuses the same names. */
+    public TargetPreview(
+            final Path root,
+            final byte[] top,
+            final boolean isFile,
+            final SourceMark origin,
+            final TargetOptions options)
+            throws IOException {
+        if (origin != null) {
+            final Path copy = root.resolve(TargetFileTree.inboxName(top));
+            origin.require(copy, copy);
+        }
+        entries = new CopiedEntries(root, top, isFile, options);
+        this.root = Files.notExists(root) ? null : OpenDirectory.at(root);
+        cursor = new DirectoryCursor(this.root);
+    }
+
+    private TargetState state(final byte[] path) {
+        return root == null ? null : cursor.tryState(path);
+    }
+
+    private TargetState visit(final byte[] relative, final byte[] path, final boolean isDirectory) {
+        final TargetState there = state(path);
+        entries.keep(relative, there);
+        if (there != null && there.isDirectory()) {
+            entries.list(relative);
+            try {
+                if (!isDirectory
+                        && !entries.deletes()
+                        && !SourceMark.isEmpty(cursor.find(path).place())) {
+                    throw new KindConflict(TargetFinisher.HAS_CONTENTS);
+                }
+            } catch (final IOException e) {
+                entries.fail(relative, e);
+            }
+        }
+        return there;
+    }
+
+    /** Notes a directory of the source, and returns whether it exists. */
+    public boolean hasDirectory(final byte[] relative) {
+        final TargetState there = visit(relative, entries.locateDirectory(relative), true);
+        return there != null && there.isDirectory();
+    }
+
+    /** Notes a file of the source, and returns whether one with these attributes exists. */
+    public boolean hasFile(final byte[] relative, final long length, final int mode, final FileTime modified) {
+        final TargetState there = visit(relative, entries.locateFile(relative), false);
+        return there != null
+                && there.isFile()
+                && there.size() == length
+                && there.mode() == (mode & CopiedModes.FILE_BITS)
+                && there.hasTime(modified);
+    }
+
+    /** Notes a symbolic link of the source, and returns whether it exists. */
+    public boolean hasLink(final byte[] relative, final byte[] text) throws IOException {
+        final byte[] path = entries.locate(relative);
+        final TargetState there = visit(relative, path, false);
+        return there != null
+                && there.isLink()
+                && Arrays.equals(RawPath.linkText(cursor.find(path).place()), text);
+    }
+
+    /** Notes a hard link of the source, and returns whether it exists. */
+    public boolean hasHardLink(final byte[] relative, final byte[] original) {
+        final TargetState there = visit(relative, entries.locate(relative), false);
+        return there != null && there.isSameFile(state(entries.locate(original)));
+    }
+
+    /** See {@link TargetFileTree#keepIfUnchanged}. */
+    public boolean keepIfUnchanged(final byte[] relative, final byte[] stamp, final Owner owner) {
+        return entries.keepIfUnchanged(relative, stamp, owner, state(entries.locateFile(relative)));
+    }
+
+    /** See {@link TargetFileTree#keep}. */
+    public void keep(final byte[] relative) {
+        entries.keep(relative, state(entries.locateDirectory(relative)));
+    }
+
+    /** See {@link TargetFileTree#confirmCompleteScan}. */
+    public void confirmCompleteScan() throws IOException {
+        final TargetState top = state(entries.locateDirectory(new byte[0]));
+        if (entries.deletes() && surplus == null && top != null && top.isDirectory()) {
+            surplus = new SurplusEntries(root, entries, true);
+        }
+    }
+
+    /** Reports some of the entries that would be deleted, and returns whether all are reported. */
+    public boolean finish() {
+        return surplus == null || surplus.step();
+    }
+
+    @Override
+    public void close() {
+        CloseHelper.closeAll(surplus, cursor, root);
+    }
+}

@@ -1,0 +1,92 @@
+package io.venation.file;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Decides which entries share one syncfs(2) instead of an fsync each. The first entries of a copy do not, because syncfs also waits for
+ * the data of other programs. One thread.
+ */
+final class Volumes implements AutoCloseable {
+    private static final MemorySegment OPENAT = LinuxCall.find("openat");
+    private static final MemorySegment FSTATFS = LinuxCall.find("fstatfs");
+    private static final MemorySegment SYNCFS = LinuxCall.find("syncfs");
+    private static final MemorySegment CLOSE = LinuxCall.find("close");
+    private static final int O_CLOEXEC = 02000000;
+    private static final int EBADF = 9;
+    private static final int SINGLE_COUNT = 64;
+    /** ext4, XFS, Btrfs, F2FS, tmpfs and overlayfs. On others, such as FUSE, syncfs can promise less than fsync. */
+    private static final Set<Long> TYPES =
+            Set.of(0xef53L, 0x58465342L, 0x9123683eL, 0xf2f52010L, 0x01021994L, 0x794c7630L);
+    /** Before Linux 5.8, syncfs does not report failed writes. */
+    private static final boolean IS_USABLE =
+            SYNCFS != null && !System.getProperty("os.version").matches("([234]|5\\.[0-7])\\..*");
+
+    /** A file system. Its descriptor reports each write that has failed since it was opened. Any thread. */
+    static final class Volume {
+        private final int descriptor;
+        private int result;
+
+        private Volume(final int descriptor) {
+            this.descriptor = descriptor;
+        }
+
+        /** A failure is permanent, because the kernel reports it once, and it can concern a file of a later batch. */
+        synchronized void sync() throws IOException {
+            if (result == 0) {
+                result = LinuxCall.get().call(SYNCFS, descriptor, 0, 0, 0, 0);
+            }
+            LinuxCall.require(result);
+        }
+
+        private synchronized void close() {
+            result = -EBADF;
+            LinuxCall.get().call(CLOSE, descriptor, 0, 0, 0, 0);
+        }
+    }
+
+    private final Map<Long, Volume> byDevice = new HashMap<>();
+    private OpenDirectory lastDirectory;
+    private Volume last;
+    private long count;
+
+    /** Returns the volume for an entry that will be written, or null if the entry needs its own fsync. */
+    Volume next(final OpenDirectory directory) throws IOException {
+        if (++count <= SINGLE_COUNT || !IS_USABLE || directory.descriptor() < 0) {
+            return null;
+        }
+        if (!directory.equals(lastDirectory)) {
+            last = byDevice.computeIfAbsent(
+                    new TargetEntry(directory, null).existingState().device(), _ -> open(directory));
+            lastDirectory = directory;
+        }
+        return last;
+    }
+
+    private static Volume open(final OpenDirectory directory) {
+        final LinuxCall linux = LinuxCall.get();
+        if (linux.call(FSTATFS, directory.descriptor(), linux.structAddress(), 0, 0, 0) < 0
+                || !TYPES.contains(linux.struct().getLong(0))) {
+            return null;
+        }
+        final int descriptor = linux.call(OPENAT, directory.descriptor(), linux.name(0, Path.of(".")), O_CLOEXEC, 0, 0);
+        return descriptor < 0 ? null : new Volume(descriptor);
+    }
+
+    /** Makes all entries durable that got a volume. */
+    void sync() throws IOException {
+        for (final Volume volume : byDevice.values()) {
+            volume.sync();
+        }
+    }
+
+    @Override
+    public void close() {
+        byDevice.values().forEach(Volume::close);
+        byDevice.clear();
+    }
+}
