@@ -1,7 +1,9 @@
 package io.venation.tuning;
 
+import io.venation.internal.TypedText;
+import io.venation.tuning.internal.Setting;
+import io.venation.tuning.internal.Units;
 import io.venation.tuning.internal.UserDirectory;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -14,8 +16,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Properties;
-import java.util.TreeSet;
+import java.util.Set;
 
 /**
  * Contains settings that change the speed of streams, and never their content. The two ends of a stream can have different
@@ -118,20 +119,22 @@ public final class Profile {
         if (!name.equals(DEFAULT)) {
             values.putAll(named(DEFAULT).values);
         }
-        final Properties entries = read(name);
+        final List<TypedText.Line> lines = read(name);
         final List<String> errors = new ArrayList<>();
-        for (final String text : new TreeSet<>(entries.stringPropertyNames())) {
-            final Key key = find(Key.values(), text);
-            final String value = entries.getProperty(text).strip();
-            final String error = key == null ? text + ": must be one of " + names(Key.values()) : check(key, value);
-            if (error == null) {
-                values.put(key, value);
-            } else {
-                errors.add(error);
+        for (final Setting setting : Setting.parse(lines, Set.of())) {
+            try {
+                final String value = setting.value(false);
+                final Key key = find(Key.values(), setting.key());
+                if (key == null) {
+                    throw new IllegalArgumentException(setting.key() + ": must be one of " + names(Key.values()));
+                }
+                values.put(key, checked(key, value));
+            } catch (final IllegalArgumentException e) {
+                errors.add("line " + setting.line().number() + ": " + e.getMessage());
             }
         }
         if (!errors.isEmpty()) {
-            throw new IllegalArgumentException("profile " + name + ": " + String.join("; ", errors));
+            throw new IllegalArgumentException("profile " + lines.getFirst().file() + ": " + String.join("; ", errors));
         }
         return new Profile(name, values);
     }
@@ -149,15 +152,10 @@ public final class Profile {
         return UserDirectory.CONFIG.find("venation/profiles/" + name + ENDING, "");
     }
 
-    private static Properties read(final String name) {
+    private static List<TypedText.Line> read(final String name) {
         try (InputStream in = open(name)) {
-            final byte[] bytes = in.readNBytes(LENGTH_LIMIT + 1);
-            if (bytes.length > LENGTH_LIMIT) {
-                throw new IOException("the file is longer than " + LENGTH_LIMIT + " bytes");
-            }
-            final Properties entries = new Properties();
-            entries.load(new ByteArrayInputStream(bytes));
-            return entries;
+            return TypedText.read(
+                    in, SHIPPED.contains(name) ? name : source(name).toString(), LENGTH_LIMIT);
         } catch (final NoSuchFileException e) {
             throw new IllegalArgumentException(
                     "profile " + name + ": " + file(name) + " does not exist. Use one of " + String.join(", ", SHIPPED)
@@ -168,20 +166,24 @@ public final class Profile {
         }
     }
 
+    private static Path source(final String name) {
+        final Path own = file(name);
+        return name.contains("/") || Files.exists(own) ? own : SYSTEM_DIRECTORY.resolve(name + ENDING);
+    }
+
     private static InputStream open(final String name) throws IOException {
         if (SHIPPED.contains(name)) {
             return Profile.class.getResourceAsStream(name + ENDING);
         }
-        final Path own = file(name);
-        final Path file = name.contains("/") || Files.exists(own) ? own : SYSTEM_DIRECTORY.resolve(name + ENDING);
+        final Path file = source(name);
         if (!Files.readAttributes(file, BasicFileAttributes.class).isRegularFile()) {
             throw new IOException(file + " is not a regular file"); // a second reader of a pipe would get nothing
         }
         return Files.newInputStream(file);
     }
 
-    /** Returns the problem of a value, or null. */
-    private static String check(final Key key, final String value) {
+    /** Returns a value if it is valid. */
+    private static String checked(final Key key, final String value) {
         final String rule = switch (key) {
             case IPC_TERM, LOOPBACK_TERM ->
                 ChannelLimits.isTermLength(parseSize(value)) ? null : ChannelLimits.TERM_LENGTH_RULE;
@@ -190,22 +192,20 @@ public final class Profile {
             case IDLE -> find(Idle.values(), value) != null ? null : "one of " + names(Idle.values());
             case THREADS -> find(Threads.values(), value) != null ? null : "one of " + names(Threads.values());
         };
-        return rule == null ? null : key + "=" + value + ": must be " + rule;
+        if (rule != null) {
+            throw new IllegalArgumentException(key + "=" + value + ": must be " + rule);
+        }
+        return value;
     }
 
-    /** Parses a number with an optional k, m or g for powers of 1,024. Returns -1 if the text is none. */
+    /** Returns -1 if the text is no size. */
     private static long parseSize(final String text) {
-        final int unit = text.isEmpty() ? 0 : "kmg".indexOf(text.charAt(text.length() - 1)) + 1;
-        try {
-            return (long) Integer.parseInt(unit == 0 ? text : text.substring(0, text.length() - 1)) << 10 * unit;
-        } catch (final NumberFormatException e) {
-            return -1;
-        }
+        return Units.bytes(text, Units.BINARY).orElse(-1);
     }
 
     private static <T> T find(final T[] choices, final String text) {
         for (final T choice : choices) {
-            if (nameOf(choice).equals(text)) {
+            if (nameOf(choice).equalsIgnoreCase(text)) {
                 return choice;
             }
         }
@@ -229,12 +229,8 @@ public final class Profile {
      * @throws IllegalArgumentException if the value is out of range.
      */
     public Profile with(final Key key, final String value) {
-        final String error = check(key, value);
-        if (error != null) {
-            throw new IllegalArgumentException(error);
-        }
         final Map<Key, String> changed = new EnumMap<>(values);
-        changed.put(key, value);
+        changed.put(key, checked(key, value));
         return new Profile(name, changed);
     }
 

@@ -26,6 +26,15 @@ final class ProfileTest {
     }
 
     @Test
+    void shouldReadAProfileAsPeopleTypeIt() throws IOException {
+        final Profile profile =
+                Profile.named(file("\uFEFFipc.term=4M #small\r\nidle = \"Sleep\"\r\nloopback.term=1 MiB"));
+        assertEquals(4 << 20, profile.ipcTermLength());
+        assertEquals(1 << 20, profile.loopbackTermLength());
+        assertEquals(Profile.Idle.SLEEP, profile.idle());
+    }
+
+    @Test
     void shouldTakeOmittedValuesFromTheDefault() throws IOException {
         final Profile profile = Profile.named(file("ipc.term = 512k \nthreads=shared-network\nbatch=3"));
         assertEquals(512 << 10, profile.ipcTermLength());
@@ -41,19 +50,20 @@ final class ProfileTest {
         final String file = file("batch=17\nidle=\nipc.term=4g\nloopback.mtu=1000\nloopback.term=m\nterm=1m");
         assertEquals(
                 List.of(
-                        "profile " + file + ": batch=17: must be 1..16",
-                        "idle=: must be one of backoff, sleep, yield, spin",
-                        "ipc.term=4g: must be a power of two from 524288 to 1073741824",
-                        "loopback.mtu=1000: must be a multiple of 32 from 256 to 65472",
-                        "loopback.term=m: must be a power of two from 524288 to 1073741824",
-                        "term: must be one of ipc.term, loopback.term, loopback.mtu, batch, idle, threads"),
+                        "profile " + file + ": line 1: batch=17: must be 1..16",
+                        "line 2: idle=: must be one of backoff, sleep, yield, spin",
+                        "line 3: ipc.term=4g: must be a power of two from 524288 to 1073741824",
+                        "line 4: loopback.mtu=1000: must be a multiple of 32 from 256 to 65472",
+                        "line 5: loopback.term=m: must be a power of two from 524288 to 1073741824",
+                        "line 6: term: must be one of ipc.term, loopback.term, loopback.mtu, batch, idle, threads"),
                 List.of(refusal(file).split("; ")));
     }
 
     @Test
     void shouldRefuseFilesThatAreNoProfile() throws IOException {
         assertTrue(refusal("no-such-profile").endsWith("venation tune ipc --name no-such-profile"));
-        for (final String name : List.of(folder.toString(), "/dev/zero", file("idle=\\u12"), "a\0b")) {
+        assertTrue(refusal(file("idle=\\u12")).contains("line 1: idle=\\u12: has an invalid escape"));
+        for (final String name : List.of(folder.toString(), "/dev/zero", "a\0b")) {
             assertTrue(refusal(name).startsWith("profile " + name + " "), refusal(name));
         }
     }

@@ -11,6 +11,7 @@ import io.venation.cli.internal.option.SuiteName;
 import io.venation.hashing.Blake3;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
+import io.venation.internal.TypedText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -186,7 +187,7 @@ public final class HashCommand implements VenationCommand {
 
     private boolean check(final SumFormat format, final InputHasher hasher, final String name, final Console console) {
         try (HashInput input = input(name, console)) {
-            final SumFormat.Lines lines = new SumFormat.Lines(input);
+            final TypedText lines = SumFormat.lines(input, name);
             return format.check(
                     name, lines, quiet, file -> hash(hasher, file, console).sum(), console);
         } catch (final IOException e) {

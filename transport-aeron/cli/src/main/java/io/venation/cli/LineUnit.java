@@ -1,6 +1,8 @@
 package io.venation.cli;
 
+import io.venation.tuning.internal.Units;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
@@ -10,48 +12,40 @@ import picocli.CommandLine.TypeConversionException;
 public final class LineUnit {
     private LineUnit() {}
 
-    /** Converts bits per second, such as 500k, 80m or 2g, to bytes per second. */
+    /** Converts a rate, such as 80m, 2.5Gbit or 10MB/s, to bytes per second. */
     public static final class Rate implements ITypeConverter<Long> {
-        private static final Pattern VALUE = Pattern.compile("([1-9]\\d{0,8})([kmg])");
+        private static final long LOWEST_BYTES_PER_SECOND = 1_000;
+        private static final long HIGHEST_BYTES_PER_SECOND = Long.MAX_VALUE / Byte.SIZE;
 
         /** Called by picocli. */
         public Rate() {}
 
         @Override
         public Long convert(final String text) {
-            final Matcher value = VALUE.matcher(text);
-            if (!value.matches() || "k".equals(value.group(2)) && Long.parseLong(value.group(1)) < 8) {
+            final long rate = Units.bytesPerSecond(text).orElse(0);
+            if (rate < LOWEST_BYTES_PER_SECOND || rate > HIGHEST_BYTES_PER_SECOND) {
                 throw new TypeConversionException(
-                        "must be a number of bits per second of at least 8k, like 500k, 80m or 2g, not '" + text + "'");
+                        "must be at least 8k, in bits per second like 500k, 80Mbit or 2.5g, or in bytes like 10MB/s, not '"
+                                + text + "'");
             }
-            final long unit = switch (value.group(2)) {
-                case "k" -> 1_000;
-                case "m" -> 1_000_000;
-                default -> 1_000_000_000;
-            };
-            return Long.parseLong(value.group(1)) * unit / Byte.SIZE;
+            return rate;
         }
     }
 
     /** Converts a time of up to 1,000 s, such as 80ms or 500us, to nanoseconds. */
     public static final class Time implements ITypeConverter<Long> {
-        private static final Pattern VALUE = Pattern.compile("(\\d{1,3}(?:\\.\\d{1,3})?)(us|ms|s)");
+        private static final Duration LIMIT = Duration.ofSeconds(1_000);
 
         /** Called by picocli. */
         public Time() {}
 
         @Override
         public Long convert(final String text) {
-            final Matcher value = VALUE.matcher(text);
-            if (!value.matches()) {
-                throw new TypeConversionException("must be a time like 80ms, 0.5ms or 500us, not '" + text + "'");
-            }
-            final int digits = switch (value.group(2)) {
-                case "us" -> 3;
-                case "ms" -> 6;
-                default -> 9;
-            };
-            return new BigDecimal(value.group(1)).movePointRight(digits).longValueExact();
+            return Units.duration(text)
+                    .filter(time -> time.compareTo(LIMIT) <= 0)
+                    .orElseThrow(() -> new TypeConversionException(
+                            "must be a time like 80ms, 0.5ms or 500us, up to 1000s, not '" + text + "'"))
+                    .toNanos();
         }
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,40 @@ class TrustedNodesTest {
     private final NodeId idB = NodeKey.generate().id();
 
     TrustedNodesTest() throws IOException {}
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"/srv/my inbox", "/a #b", "/it's here ", "/a\"b", "/a#b", "/a\u00A0b", "/a store-read", "/a h:1"
+            })
+    void shouldReadTheDirectoryThatItWrote(final String directory) {
+        final TrustedNode node = new TrustedNode(
+                "a",
+                idA,
+                List.of(
+                        new Permission(Permission.Kind.SEND, directory),
+                        new Permission(Permission.Kind.DELETE, directory)),
+                "host:1");
+        assertEquals(List.of(node), TrustedNodes.parse(node + " # it's \"new\"").nodes());
+    }
+
+    @Test
+    void shouldReadAListAsPeopleTypeIt() throws IOException {
+        final TrustedNodes nodes = TrustedNodes.parse(
+                (" # sites\r\na\u00A0" + idA + "\t'send:/a b', member\u00A0h:1 # office\r\nb " + idB + " send:/a b")
+                        .getBytes(StandardCharsets.UTF_16));
+        assertEquals("[a " + idA + " send:\"/a b\",member h:1]", nodes.nodes().toString());
+        assertTrue(nodes.faults().getFirst().matches("line 3: .* in quotes.*"), nodes.faults()::toString);
+        assertTrue(nodes.with(new TrustedNode("a", idA, List.of(), "")).text().contains(" - # office\n"));
+    }
+
+    @Test
+    void shouldKeepALineInALegacyEncodingWithoutTrustingIt() throws IOException {
+        final String text = "a " + idA + " member # Büro\nb " + idB + " send:/Büro\n";
+        final TrustedNodes nodes = TrustedNodes.parse(text.getBytes(StandardCharsets.ISO_8859_1));
+        assertEquals(List.of("line 2: has an unknown encoding. Save the file as UTF-8"), nodes.faults());
+        assertNull(nodes.find(idB));
+        assertEquals(text, new String(nodes.bytes(), StandardCharsets.ISO_8859_1));
+    }
 
     @Test
     void shouldKeepCommentsAndInvalidLines() {
@@ -67,6 +102,10 @@ class TrustedNodesTest {
         "send:/srv/inbox, send:/srv/inbox2, false",
         "send:/srv/inbox, send:/srv/inbox/../other, false",
         "send:/srv/inbox, send:/srv, false",
+        "delete:/srv/my inbox, delete:/srv/my inbox/a, true",
+        "send:/srv/inbox, delete:/srv/inbox, false",
+        "owners:/srv/inbox, owners:/srv/inbox/../other, false",
+        "hard-links:/srv, hard-links:/srv/inbox, true",
         "read:orders, read:orders, true",
         "read:orders, read:orders2, false",
         "store-read, store-read, true",
@@ -96,7 +135,20 @@ class TrustedNodesTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"", "all", "send", "send:", "send:inbox", "read:", "read:a b", "store-read:x", "store-read,"})
+            strings = {
+                "",
+                "all",
+                "send",
+                "send:",
+                "send:inbox",
+                "read:",
+                "read:a b",
+                "store-read:x",
+                "store-read,",
+                "delete:inbox",
+                "send:/a store-read",
+                "send:\"/a b"
+            })
     void shouldRefuseAnInvalidPermission(final String text) {
         assertThrows(IllegalArgumentException.class, () -> TrustedNode.parsePermissions(text));
     }

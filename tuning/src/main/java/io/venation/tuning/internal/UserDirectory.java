@@ -44,9 +44,8 @@ public enum UserDirectory {
         if (base.startsWith("/")) {
             return Path.of(base, name);
         }
-        final String home = environment.getOrDefault("HOME", "");
         final List<Path> places = List.of(
-                Path.of(isUsable(home) ? home : accountHome, belowHome, name), Path.of(accountHome, belowHome, name));
+                Path.of(home(environment, accountHome), belowHome, name), Path.of(accountHome, belowHome, name));
         for (final String sign : List.of(essential, "")) {
             for (final Path place : places) {
                 if (Files.exists(place.resolve(sign))) {
@@ -55,6 +54,16 @@ public enum UserDirectory {
             }
         }
         return places.getFirst();
+    }
+
+    /** Returns the directory for which {@code ~} stands. */
+    public static String home() {
+        return home(System.getenv(), System.getProperty("user.home"));
+    }
+
+    private static String home(final Map<String, String> environment, final String accountHome) {
+        final String home = environment.getOrDefault("HOME", "");
+        return isUsable(home) ? home : accountHome;
     }
 
     /** After {@code sudo -E}, root must neither take the key of another user, nor leave files that this user cannot read. */

@@ -3,19 +3,22 @@ package io.venation.cli.internal.option;
 import io.venation.aeron.ReceiveLimits;
 import io.venation.cli.RawText;
 import io.venation.cli.internal.text.OsError;
+import io.venation.internal.TypedText;
 import io.venation.session.SessionEndpoint;
+import io.venation.tuning.internal.Setting;
+import io.venation.tuning.internal.Units;
+import io.venation.tuning.internal.UserDirectory;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Properties;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.OptionSpec;
@@ -28,6 +31,9 @@ import picocli.CommandLine.ParameterException;
  */
 public final class ConfigFile {
     private static final String NAME = "--config";
+    private static final int LENGTH_LIMIT = 1 << 20;
+    /** Starts of a path that only a shell can expand. */
+    private static final Pattern SHELL_WORD = Pattern.compile("~|\\$[{A-Za-z_]");
     /** System properties that the file can contain. {@code venation tune link} prints them. */
     private static final Set<String> PROPERTIES = Set.of(
             SessionEndpoint.TERM_LENGTH_PROPERTY, ReceiveLimits.TERM_LENGTH_PROPERTY, ReceiveLimits.MEMORY_PROPERTY);
@@ -44,6 +50,8 @@ public final class ConfigFile {
             "receive-port",
             "restart",
             "tcp");
+    /** Each entry with one of these keys counts, and so does the command line. For other keys, the last value applies. */
+    private static final Set<String> ADDING_KEYS = Set.of("exclude", "exclude-from");
 
     @Option(
             names = NAME,
@@ -104,57 +112,90 @@ public final class ConfigFile {
 
     private static List<String> options(
             final CommandLine main, final CommandLine command, final String file, final String[] args) {
-        final Properties entries = new Properties();
-        try (Reader reader = Files.newBufferedReader(RawText.path(file), StandardCharsets.UTF_8)) {
-            entries.load(reader);
+        final List<TypedText.Line> lines;
+        try (InputStream in = Files.newInputStream(RawText.path(file))) {
+            lines = TypedText.read(in, file, LENGTH_LIMIT);
         } catch (final IOException | IllegalArgumentException e) {
             throw new ParameterException(
                     command, e instanceof final IOException io ? OsError.of(file, io) : file + ": " + e.getMessage());
         }
         final List<String> options = new ArrayList<>();
         final List<String> errors = new ArrayList<>();
-        for (final String key : new TreeSet<>(entries.stringPropertyNames())) {
-            final String name = "--" + key;
-            final String value = entries.getProperty(key).strip();
-            final OptionSpec option = command.getCommandSpec().findOption(name);
-            if (PROPERTIES.contains(key)) {
-                setProperty(key, value, errors);
-            } else if (option == null || name.equals(NAME)) {
-                if (!SHARED_KEYS.contains(key)) {
-                    errors.add(key + ": no such option");
+        for (final Setting setting : Setting.parse(lines, ADDING_KEYS)) {
+            final String key = setting.key();
+            final OptionSpec option =
+                    NAME.equals("--" + key) ? null : command.getCommandSpec().findOption("--" + key);
+            try {
+                if (PROPERTIES.contains(key)) {
+                    setProperty(key, setting.value(false));
+                } else if (option != null || !SHARED_KEYS.contains(key)) {
+                    argument(main, command, option, setting).ifPresent(options::add);
                 }
-            } else if (option.arity().max() > 0) {
-                check(main, command, name + "=" + value, errors);
-                options.add(name + "=" + value);
-            } else if (value.equals("true")) {
-                options.add(name);
-            } else if (!value.equals("false")) {
-                errors.add(key + "=" + value + ": must be true or false");
+            } catch (final IllegalArgumentException | ParameterException e) {
+                errors.add("line " + setting.line().number() + ": " + e.getMessage());
             }
         }
         if (!errors.isEmpty()) {
             throw new ParameterException(command, file + ": " + String.join("; ", errors));
         }
-        options.removeIf(option -> indexOf(args, option.split("=", 2)[0]) >= 0);
+        options.removeIf(option -> {
+            final String name = option.split("=", 2)[0];
+            return indexOf(args, name) >= 0 && !ADDING_KEYS.contains(name.substring(2));
+        });
         return options;
     }
 
-    private static void setProperty(final String key, final String value, final List<String> errors) {
-        System.setProperty(key, value);
+    /** Returns the checked argument for an entry; none for a flag that is off. */
+    private static Optional<String> argument(
+            final CommandLine main, final CommandLine command, final OptionSpec option, final Setting setting) {
+        final String key = setting.line().requireText(setting.key());
+        if (option == null) {
+            throw new IllegalArgumentException(key + ": no such option");
+        }
+        final Class<?> type = option.auxiliaryTypes()[0];
+        final boolean isPath = type == Path.class
+                || key.equals("profile")
+                || option.paramLabel().matches(".*(DIR|FILE|SOURCE).*");
+        final String value = setting.value(isPath || type == String.class);
+        if (option.arity().max() > 0) {
+            final String argument = "--" + key + "=" + (isPath ? withHome(key, value) : value);
+            check(main, command, argument);
+            return Optional.of(argument);
+        }
+        if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
+            throw new IllegalArgumentException(key + "=" + value + ": must be true or false");
+        }
+        return Boolean.parseBoolean(value) ? Optional.of("--" + key) : Optional.empty();
+    }
+
+    private static String withHome(final String key, final String path) {
+        if ((path + "/").startsWith("~/") && UserDirectory.home().startsWith("/")) {
+            return UserDirectory.home() + path.substring(1);
+        }
+        if (SHELL_WORD.matcher(path).lookingAt()) {
+            throw new IllegalArgumentException(key + "=" + path + ": cannot be expanded. Write the full path, or ./"
+                    + path + " for exactly this name");
+        }
+        return path;
+    }
+
+    private static void setProperty(final String key, final String value) {
+        final long bytes = Units.bytes(value, Units.BINARY)
+                .orElseThrow(
+                        () -> new IllegalArgumentException(key + "=" + value + ": must be a size, for example 64m"));
+        System.setProperty(key, Long.toString(bytes));
         try {
             SessionEndpoint.lineTermLength();
             ReceiveLimits.ofProperties();
         } catch (final IllegalArgumentException e) {
-            errors.add(
-                    e instanceof NumberFormatException
-                            ? key + "=" + value + ": must be a size, for example 64m"
-                            : e.getMessage());
             System.clearProperty(key);
+            throw e instanceof NumberFormatException
+                    ? new IllegalArgumentException(key + "=" + value + ": must be at most 1g", e)
+                    : e;
         }
     }
 
-    private static void check(
-            final CommandLine main, final CommandLine command, final String argument, final List<String> errors) {
+    private static void check(final CommandLine main, final CommandLine command, final String argument) {
         final List<String> args = new ArrayList<>(
                 List.of(command.getCommandSpec().qualifiedName(" ").split(" ")));
         args.set(0, argument);
@@ -163,8 +204,6 @@ public final class ConfigFile {
             main.parseArgs(args.toArray(String[]::new));
         } catch (final MissingParameterException e) {
             // the command line has the positional parameters
-        } catch (final ParameterException e) {
-            errors.add(e.getMessage());
         }
     }
 }

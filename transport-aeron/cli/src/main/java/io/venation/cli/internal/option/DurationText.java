@@ -1,27 +1,20 @@
 package io.venation.cli.internal.option;
 
+import io.venation.tuning.internal.Units;
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Parses durations like {@code 30s}, {@code 10m} and {@code 2h} for picocli. */
 public final class DurationText implements ITypeConverter<Duration> {
-    private static final Pattern PATTERN = Pattern.compile("(\\d{1,6})([smh])");
+    /** Callers add the duration to a clock in nanoseconds. */
+    private static final Duration LIMIT = Duration.ofHours(1_000_000);
 
     @Override
     public Duration convert(final String text) {
-        final Matcher matcher = PATTERN.matcher(text);
-        if (!matcher.matches()) {
-            throw new TypeConversionException(
-                    "must be a number of seconds, minutes or hours, for example 30s, 10m or 2h, not '" + text + "'");
-        }
-        final long number = Long.parseLong(matcher.group(1));
-        return switch (matcher.group(2)) {
-            case "s" -> Duration.ofSeconds(number);
-            case "m" -> Duration.ofMinutes(number);
-            default -> Duration.ofHours(number);
-        };
+        return Units.duration(text)
+                .filter(time -> time.compareTo(LIMIT) < 0)
+                .orElseThrow(() -> new TypeConversionException(
+                        "must be a duration like 30s, 10min, 1.5h or 7d, not '" + text + "'"));
     }
 }

@@ -5,19 +5,29 @@ import io.venation.cli.RawText;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.text.OsError;
 import io.venation.hashing.Blake3;
+import io.venation.internal.TypedText;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 
-/** Writes and checks the lines of b3sum 1.2.0: {@code HEX␠␠NAME}. A backslash before the line marks an escaped name. */
+/**
+ * Writes and checks the lines of b3sum: {@code HEX␠␠NAME}. It also checks {@code BLAKE3 (NAME) = HEX}. A backslash before the
+ * line marks an escaped name.
+ */
 public final class B3sumFormat implements SumFormat {
     private static final int HEX_LENGTH = 2 * Blake3.HASH_LENGTH;
     private static final String GAP = "  ";
     private static final int PREFIX_LENGTH = HEX_LENGTH + GAP.length();
+    private static final Pattern TAGGED = Pattern.compile("(?s)^BLAKE3 \\((.*)\\) = (\\w{64})\\h*\\z");
 
     @Override
     public String after(final String name) {
-        return GAP + SumFormat.escaped(RawText.wellFormed(name));
+        final String escaped = SumFormat.escaped(RawText.wellFormed(name));
+        // b3sum 1.2.0 rejects the escape of a CR, so only names that need it get it.
+        final boolean breaksLine =
+                name.endsWith("\r") || LINE_BREAK.matcher(name).find();
+        return GAP + (breaksLine ? escaped.replace("\r", "\\r") : escaped);
     }
 
     @Override
@@ -27,29 +37,38 @@ public final class B3sumFormat implements SumFormat {
 
     @Override
     public boolean check(
-            final String name, final Lines lines, final boolean quiet, final Sums sums, final Console console)
+            final String name, final TypedText lines, final boolean quiet, final Sums sums, final Console console)
             throws IOException {
         boolean ok = true;
-        for (byte[] line = lines.next(); line != null; line = lines.next()) {
-            final String text = RawText.decode(line);
-            if (!RawText.isWellFormed(text)) {
-                throw new IOException("stream did not contain valid UTF-8");
+        boolean hasBlankLine = false;
+        boolean hasEntry = false;
+        for (TypedText.Line line = lines.next(); line != null; line = lines.next()) {
+            if (!line.isUnicode()) {
+                throw new IOException("line " + line.number() + ": stream did not contain valid UTF-8");
             }
+            if (TypedText.strip(line.exact()).isEmpty()) {
+                hasBlankLine = true;
+                continue;
+            }
+            hasEntry = true;
             try {
-                ok &= check(text, quiet, sums, console);
+                ok &= check(line, quiet, sums, console);
             } catch (final Malformed e) {
-                console.error(e.getMessage());
+                console.error(line.problem(e.getMessage()));
                 ok = false;
             }
+        }
+        if (hasBlankLine && !hasEntry) {
+            throw new IOException("contains only empty lines");
         }
         return ok;
     }
 
-    private boolean check(final String line, final boolean quiet, final Sums sums, final Console console)
+    private boolean check(final TypedText.Line line, final boolean quiet, final Sums sums, final Console console)
             throws Malformed {
-        require(!line.isEmpty(), "Empty line");
-        final boolean isEscaped = line.startsWith("\\");
-        final String rest = isEscaped ? line.substring(1) : line;
+        final String text = SumFormat.withoutReturns(line.exact());
+        final boolean isEscaped = text.startsWith("\\");
+        final String rest = TAGGED.matcher(isEscaped ? text.substring(1) : text).replaceFirst("$2" + GAP + "$1");
         require(RawText.encode(rest).length > PREFIX_LENGTH, "Short line");
         require(rest.codePoints().limit(PREFIX_LENGTH).allMatch(c -> c < 0x80), "Non-ASCII prefix");
         require(rest.startsWith(GAP, HEX_LENGTH), "Invalid space");
@@ -60,12 +79,14 @@ public final class B3sumFormat implements SumFormat {
         require(name.indexOf('\0') < 0, "Null character in path");
         require(name.indexOf('\uFFFD') < 0, "Unicode replacement character in path");
 
-        final String label = (isEscaped ? "\\" : "") + shown + ": ";
+        final String returns = SumFormat.returnsOfName(name, line);
+        final String label = (isEscaped ? "\\" : "") + shown + returns + ": ";
         final byte[] sum;
         try {
-            sum = sums.of(name);
+            sum = sums.of(name + returns);
         } catch (final IOException e) {
             Terminal.exactLine(console, label + "FAILED (" + reason(e) + ")");
+            SumFormat.reportSpaces(name, line, console);
             return false;
         }
         final boolean isEqual = MessageDigest.isEqual(sum, HexFormat.of().parseHex(hex));
@@ -83,10 +104,9 @@ public final class B3sumFormat implements SumFormat {
             char c = text.charAt(i);
             if (c == '\\') {
                 i++;
-                require(
-                        i < text.length() && (text.charAt(i) == 'n' || text.charAt(i) == '\\'),
-                        "Invalid backslash escape");
-                c = text.charAt(i) == 'n' ? '\n' : '\\';
+                final int escape = i < text.length() ? "nr\\".indexOf(text.charAt(i)) : -1;
+                require(escape >= 0, "Invalid backslash escape");
+                c = "\n\r\\".charAt(escape);
             }
             name.append(c);
         }

@@ -4,6 +4,7 @@ import io.venation.cli.Console;
 import io.venation.cli.RawText;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.text.OsError;
+import io.venation.internal.TypedText;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -30,15 +31,15 @@ public final class Sha3sumFormat implements SumFormat {
 
     @Override
     public boolean check(
-            final String name, final Lines lines, final boolean quiet, final Sums sums, final Console console)
+            final String name, final TypedText lines, final boolean quiet, final Sums sums, final Console console)
             throws IOException {
         long lineCount = 0;
         long malformed = 0;
         long unreadable = 0;
         long wrong = 0;
-        for (byte[] line = lines.next(); line != null; line = lines.next()) {
-            final String text = RawText.decode(line);
-            if (text.startsWith("#")) {
+        for (TypedText.Line line = lines.next(); line != null; line = lines.next()) {
+            final String text = SumFormat.withoutReturns(RawText.decode(line.bytes()));
+            if (text.startsWith("#") || TypedText.strip(text).isEmpty()) {
                 continue;
             }
             lineCount++;
@@ -47,7 +48,8 @@ public final class Sha3sumFormat implements SumFormat {
                 malformed++;
                 continue;
             }
-            final String file = parts.group(1).isEmpty() ? parts.group(3) : unescaped(parts.group(3));
+            final String listed = parts.group(1).isEmpty() ? parts.group(3) : unescaped(parts.group(3));
+            final String file = listed + SumFormat.returnsOfName(listed, line);
             try {
                 if (!MessageDigest.isEqual(sums.of(file), HexFormat.of().parseHex(parts.group(2)))) {
                     Terminal.exactLine(console, file + ": FAILED");
@@ -58,6 +60,7 @@ public final class Sha3sumFormat implements SumFormat {
             } catch (final IOException e) {
                 console.error(file + ": " + reason(e));
                 Terminal.exactLine(console, file + ": FAILED open or read");
+                SumFormat.reportSpaces(file, line, console);
                 unreadable++;
             }
         }

@@ -3,15 +3,18 @@ package io.venation.cli.internal.command.hash;
 import io.venation.cli.Console;
 import io.venation.cli.RawText;
 import io.venation.cli.internal.process.Terminal;
-import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
+import io.venation.internal.TypedText;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.channels.Channels;
+import java.nio.file.Files;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 
 /** Writes and checks lines of sums in the format of one program. One thread. */
 public sealed interface SumFormat permits B3sumFormat, Sha3sumFormat {
+    /** A name can contain a CR. So a CR alone ends a line only before the next sum. */
+    Pattern LINE_BREAK = Pattern.compile("\r(?=\\\\?(?:\\p{XDigit}{64} [ *]|BLAKE3 \\())");
+
     /** Computes the sum of a file. */
     @FunctionalInterface
     interface Sums {
@@ -22,7 +25,7 @@ public sealed interface SumFormat permits B3sumFormat, Sha3sumFormat {
     String after(String name);
 
     /** Checks every line of a file of sums and prints the results. Returns true if all sums match. */
-    boolean check(String name, Lines lines, boolean quiet, Sums sums, Console console) throws IOException;
+    boolean check(String name, TypedText lines, boolean quiet, Sums sums, Console console) throws IOException;
 
     /** Describes an error of an input in the words of the program. */
     String reason(IOException e);
@@ -46,30 +49,40 @@ public sealed interface SumFormat permits B3sumFormat, Sha3sumFormat {
     }
 
     /** Returns the backslash that marks a line with an escaped name, or an empty string. */
-    private static String escapeMark(final String name) {
-        return name.indexOf('\\') >= 0 || name.indexOf('\n') >= 0 ? "\\" : "";
+    private String escapeMark(final String name) {
+        return after(name).contains("\\") ? "\\" : "";
     }
 
-    /** Reads the lines of a file of sums, without their line ends. */
-    final class Lines {
-        private final InputStream in;
-        private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+    /** Starts to read a file of sums. */
+    static TypedText lines(final HashInput input, final String name) throws IOException {
+        return new TypedText(Channels.newInputStream(input.channel()), name, LINE_BREAK);
+    }
 
-        public Lines(final HashInput input) {
-            in = new BufferedInputStream(Channels.newInputStream(input.channel()));
+    /** Removes the CRs at the end of a line. */
+    static String withoutReturns(final String line) {
+        int end = line.length();
+        while (end > 0 && line.charAt(end - 1) == '\r') {
+            end--;
         }
+        return line.substring(0, end);
+    }
 
-        /** Returns the next line, or null after the last. */
-        byte[] next() throws IOException {
-            line.reset();
-            int read = in.read();
-            if (read < 0) {
-                return null;
-            }
-            for (; read >= 0 && read != '\n'; read = in.read()) {
-                line.write(read);
-            }
-            return line.toByteArray();
+    /** Returns the CRs at the end of a line if they belong to the name, as in the file "Icon\r" of macOS. */
+    static String returnsOfName(final String name, final TypedText.Line line) {
+        final String returns =
+                line.exact().substring(withoutReturns(line.exact()).length());
+        return !returns.isEmpty() && !exists(name) && exists(name + returns) ? returns : "";
+    }
+
+    /** Reports spaces after the name of a missing file. A check must not pass with the contents of another file. */
+    static void reportSpaces(final String name, final TypedText.Line line, final Console console) {
+        if (!exists(name) && exists(TypedText.strip(name))) {
+            console.error(
+                    line.problem("the name starts or ends with a space. Remove it, unless it belongs to the name"));
         }
+    }
+
+    private static boolean exists(final String name) {
+        return !name.isEmpty() && name.indexOf('\0') < 0 && Files.exists(RawText.path(name));
     }
 }

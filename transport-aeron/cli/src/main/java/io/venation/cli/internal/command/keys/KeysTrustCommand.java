@@ -29,6 +29,8 @@ import picocli.CommandLine.Spec;
             "  member        take part in the network as a node",
             "  operate       control the node: venation node status, tell and remove",
             "  publish:ID    send on the encrypted stream with this id",
+            "  delete:DIR, owners:DIR, hard-links:DIR",
+            "                use the option of send with this name in DIR or below it",
             "",
             "Example:",
             "  venation keys trust site-a $ID --allow read:orders,send:/srv/inbox"

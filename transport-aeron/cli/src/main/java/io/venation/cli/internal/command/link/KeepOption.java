@@ -1,46 +1,65 @@
 package io.venation.cli.internal.command.link;
 
+import io.venation.cli.Console;
 import io.venation.journal.Retention;
-import java.util.concurrent.TimeUnit;
+import io.venation.tuning.internal.Units;
+import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** Defines {@code --keep} for the commands that write to a journal. */
 final class KeepOption {
+    /** A number with only an m. It means megabytes here, but minutes in other options. */
+    private static final Pattern AMBIGUOUS = Pattern.compile("(\\P{L}+)[mM]");
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    private boolean hasWarned;
+
     @Option(
             names = "--keep",
             paramLabel = "AGE|SIZE",
             converter = Converter.class,
-            description = "Delete segments of the journal that are older than AGE (12h, 7d) or exceed SIZE (500m, 200g)"
-                    + " (default: keep all). Segments that wait for --acknowledge replicated=K stay.")
+            description =
+                    "Delete segments of the journal that are older than AGE (30min, 7d) or exceed SIZE (500MB, 200GB)"
+                            + " (default: keep all). Segments that wait for --acknowledge replicated=K stay.")
     private Retention retention = Retention.ALL;
 
     Retention retention() {
+        for (final String text : spec.findOption("--keep").originalStringValues()) {
+            final Matcher value = AMBIGUOUS.matcher(text);
+            if (value.matches() && !hasWarned) {
+                hasWarned = true;
+                final String number = value.group(1).strip();
+                Console.of(spec)
+                        .error("warning: --keep " + text + " keeps " + number
+                                + " megabytes, not minutes, and deletes older data. Write " + number + "MB or " + number
+                                + "min");
+            }
+        }
         return retention;
     }
 
     /** Parses an age or a size. */
     static final class Converter implements ITypeConverter<Retention> {
-        private static final Pattern VALUE = Pattern.compile("([1-9]\\d{0,8})([hdmgt])");
-
         @Override
         public Retention convert(final String text) {
-            final Matcher value = VALUE.matcher(text);
-            if (!value.matches()) {
-                throw new TypeConversionException(
-                        "must be an age like 12h or 7d, or a size like 500m or 200g, not '" + text + "'");
+            final long bytes = Units.bytes(text, Units.DECIMAL).orElse(0);
+            if (bytes > 0 && text.chars().anyMatch(Character::isLetter)) { // a number alone can also mean days
+                return new Retention(bytes, Long.MAX_VALUE);
             }
-            final long number = Long.parseLong(value.group(1));
-            return switch (value.group(2)) {
-                case "h" -> new Retention(Long.MAX_VALUE, TimeUnit.HOURS.toMillis(number));
-                case "d" -> new Retention(Long.MAX_VALUE, TimeUnit.DAYS.toMillis(number));
-                case "m" -> new Retention(number * 1_000_000, Long.MAX_VALUE);
-                case "g" -> new Retention(number * 1_000_000_000, Long.MAX_VALUE);
-                default -> new Retention(number * 1_000_000_000_000L, Long.MAX_VALUE);
-            };
+            final long ageMs = Units.duration(text).map(Duration::toMillis).orElse(0L);
+            if (ageMs == 0 || AMBIGUOUS.matcher(text).matches()) {
+                throw new TypeConversionException(
+                        "must be an age like 30min, 12h or 7d, or a size like 500MB or 1.5TB, not '" + text + "'");
+            }
+            return new Retention(Long.MAX_VALUE, ageMs);
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.venation.cli.internal.command.link;
 
 import io.venation.message.MessageLimits;
-import org.agrona.SystemUtil;
+import io.venation.tuning.internal.Units;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -52,11 +52,9 @@ final class MessageOptions {
     static final class LengthText implements ITypeConverter<MessageLimits> {
         @Override
         public MessageLimits convert(final String text) {
-            if (text.matches("\\d{1,10}|\\d{1,7}[kmgKMG]")) {
-                final long length = SystemUtil.parseSize("--max-length", text);
-                if (length <= MessageLimits.LENGTH_LIMIT) {
-                    return MessageLimits.of((int) length);
-                }
+            final long length = Units.bytes(text, Units.BINARY).orElse(Long.MAX_VALUE);
+            if (length <= MessageLimits.LENGTH_LIMIT) {
+                return MessageLimits.of((int) length);
             }
             throw new TypeConversionException("must be a size up to 1g, like 4096, 512k or 64m, not '" + text + "'");
         }

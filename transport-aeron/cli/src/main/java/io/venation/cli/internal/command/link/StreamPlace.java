@@ -1,10 +1,12 @@
 package io.venation.cli.internal.command.link;
 
+import io.venation.tuning.internal.Units;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.Optional;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -49,8 +51,9 @@ sealed interface StreamPlace {
         }
 
         private static Instant time(final String text) {
-            if (text.matches("\\d{1,6}[smhd]")) {
-                return Instant.now().minus(Duration.parse((text.endsWith("d") ? "P" : "PT") + text));
+            final Optional<Duration> age = Units.duration(text);
+            if (age.isPresent() && !text.startsWith("+")) {
+                return Instant.now().minus(age.get());
             }
             final String iso = text.contains(":") ? text.replace(' ', 'T') : text + "T00:00";
             return DateTimeFormatter.ISO_DATE_TIME

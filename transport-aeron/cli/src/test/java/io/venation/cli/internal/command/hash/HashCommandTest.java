@@ -19,6 +19,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -188,6 +189,44 @@ class HashCommandTest {
     }
 
     @Test
+    void shouldCheckListsOfAllSystems() throws IOException {
+        final String odd = write("a) = \r$1 ", "abc");
+        final List<String> lines = List.of(
+                ABC + "  " + odd,
+                "BLAKE3 (" + odd + ") = " + ABC,
+                "\\BLAKE3 (" + odd.replace("\r", "\\r") + ") = " + ABC,
+                "",
+                "");
+        for (final String end : List.of("\n", "\r\n", "\r", "\r\r\n")) {
+            for (final String charset : List.of("UTF-8", "UTF-16LE")) {
+                final CommandRun run =
+                        CommandRun.withInput(("\uFEFF" + String.join(end, lines)).getBytes(charset), "hash", "-c");
+                assertEquals(
+                        new CommandRunText(
+                                0, (odd + ": OK\n").repeat(2) + "\\" + odd.replace("\r", "\\r") + ": OK\n", ""),
+                        CommandRunText.of(run));
+            }
+        }
+        assertEquals(1, check("BLAKE3 (" + odd + ") = " + EMPTY).exitCode());
+        assertEquals(1, check("\n").exitCode());
+    }
+
+    @Test
+    void shouldKeepTheEndOfAName() throws IOException {
+        final String icon = write("Icon\r", "abc");
+        assertEquals(0, check(ABC + "  " + icon + "\n").exitCode());
+        final String other = write("Icon", "");
+        assertEquals(0, check(CommandRun.of("hash", icon, other).out()).exitCode());
+        final CommandRun spaced = check(EMPTY + "  " + other + " \n");
+        assertEquals(1, spaced.exitCode());
+        assertTrue(spaced.err().contains("line 1: the name starts or ends with a space"), spaced::toString);
+    }
+
+    private static CommandRun check(final String list) {
+        return CommandRun.withInput(list.getBytes(UTF_8), "hash", "-c");
+    }
+
+    @Test
     void shouldNameWhatIsMalformedAndCheckTheRest() throws IOException {
         final String abc = write("abc", "abc");
         final String lines = "short\n"
@@ -207,19 +246,18 @@ class HashCommandTest {
                         directory + "/absent: FAILED (No such file or directory (os error 2))\n"
                                 + abc + ": FAILED\n"
                                 + abc + ": OK\n",
-                        "venation: Short line\n"
-                                + "venation: Empty line\n"
-                                + "venation: Invalid space\n"
-                                + "venation: Invalid hex\n"
-                                + "venation: Invalid backslash escape\n"
-                                + "venation: Non-ASCII prefix\n"
-                                + "venation: Null character in path\n"
-                                + "venation: Unicode replacement character in path\n"),
+                        "venation: -: line 1: Short line\n"
+                                + "venation: -: line 3: Invalid space\n"
+                                + "venation: -: line 4: Invalid hex\n"
+                                + "venation: -: line 5: Invalid backslash escape\n"
+                                + "venation: -: line 6: Non-ASCII prefix\n"
+                                + "venation: -: line 7: Null character in path\n"
+                                + "venation: -: line 8: Unicode replacement character in path\n"),
                 CommandRunText.of(CommandRun.withInput(lines.getBytes(UTF_8), "hash", "-c")));
 
         final CommandRun binary = CommandRun.withInput(new byte[] {(byte) 0xFF, '\n'}, "hash", "-c");
         assertEquals(
-                new CommandRunText(1, "", "venation: -: stream did not contain valid UTF-8\n"),
+                new CommandRunText(1, "", "venation: -: line 1: stream did not contain valid UTF-8\n"),
                 CommandRunText.of(binary));
     }
 

@@ -87,7 +87,16 @@ class SumPeerTest {
             for (int i = 0; i <= round; i++) {
                 changed[random.nextInt(changed.length)] = (byte) "\n\\ 0af\0gn\u007F".charAt(random.nextInt(10));
             }
-            compare("b3sum", "hash", changed, join(random.nextBoolean() ? "-c" : "-c --quiet", List.of()));
+            // b3sum 1.2.0 rejects blank lines, CRLF and the escape of a CR.
+            final String common = RawText.decode(changed)
+                    .replaceAll("\\s+\n", "\n")
+                    .replace("\\r", "\\x")
+                    .strip();
+            compare(
+                    "b3sum",
+                    "hash",
+                    RawText.encode(common),
+                    join(random.nextBoolean() ? "-c" : "-c --quiet", List.of()));
         }
     }
 
@@ -116,7 +125,7 @@ class SumPeerTest {
         final String program = peer.split(" ")[0];
         assertEquals(
                 unescaped(expected.err().replaceAll("(?m)^(" + program + "|Error): ", "venation: ")),
-                unescaped(actual.err().replace("venation: -: stream", "venation: stream")),
+                unescaped(actual.err().replaceAll("venation: -: line \\d+: ", "venation: ")),
                 message);
         assertEquals(expected.exitCode(), actual.exitCode(), message);
     }

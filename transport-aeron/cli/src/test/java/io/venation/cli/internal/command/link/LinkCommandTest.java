@@ -147,6 +147,20 @@ final class LinkCommandTest {
         assertTrue(inspected.out().contains(text), inspected::toString);
     }
 
+    @ParameterizedTest
+    @CsvSource({"30m, 1", "30M, 1", "30MB, 0", "30min, 0", "1h30m, 0"})
+    void shouldWarnIfMegabytesLookLikeMinutes(final String keep, final int warningCount) throws Exception {
+        final Path config = Files.writeString(folder.resolve("link.properties"), "keep=" + keep);
+        final CommandRun run = link("write", journal(), "--config", config.toString());
+        assertEquals(0, run.exitCode(), run::toString);
+        assertEquals(
+                warningCount,
+                run.err()
+                        .lines()
+                        .filter(line -> line.endsWith("Write 30MB or 30min"))
+                        .count());
+    }
+
     @Test
     void shouldExplainErrors() throws Exception {
         assertFails(1, "contains no journal. Create one: venation link write", link("read", journal()));

@@ -70,6 +70,6 @@ final class TuneLinkCommandTest {
         final CommandRun write = CommandRun.withInput(
                 new byte[1], "link", "write", folder.resolve("journal").toString(), "--config", config.toString());
         assertEquals(0, write.exitCode(), write::toString);
-        assertEquals("64m", System.getProperty(SessionEndpoint.TERM_LENGTH_PROPERTY));
+        assertEquals(64 << 20, SessionEndpoint.lineTermLength());
     }
 }

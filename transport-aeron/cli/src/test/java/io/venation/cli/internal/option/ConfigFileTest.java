@@ -1,0 +1,120 @@
+package io.venation.cli.internal.option;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.venation.cli.VenationMain;
+import io.venation.tuning.internal.UserDirectory;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+final class ConfigFileTest {
+    private static final CommandLine MAIN =
+            VenationMain.describe().registerConverter(Path.class, PathArgument::convert);
+
+    @TempDir
+    private Path folder;
+
+    private List<String> expand(final byte[] content) throws IOException {
+        final Path file = Files.write(folder.resolve("config"), content);
+        return List.of(ConfigFile.expand(MAIN, new String[] {"receive", "--config", file.toString()}));
+    }
+
+    private void assertRefused(final byte[] content, final String cause) {
+        final String message =
+                assertThrows(ParameterException.class, () -> expand(content)).getMessage();
+        assertTrue(message.startsWith(folder.resolve("config") + ": " + cause), message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void shouldReadTheFilesOfAllEditors(final Charset charset) throws IOException {
+        for (final String mark : List.of("", "\uFEFF")) {
+            for (final String end : List.of("\n", "\r\n", "\r")) {
+                final String text = mark + String.join(end, "into\u00A0= Bü\\", "  ro\u00A0 ", "", "json=true");
+                assertEquals(List.of("receive", "--into=Büro", "--json"), expand(text.getBytes(charset)));
+                assertRefused((text + end + "x=1" + end).getBytes(charset), "line 5: x: no such option");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            into=~/inbox            | HOME/inbox
+            into="~/my inbox" #new  | HOME/my inbox
+            into='a # b\\c'         | a # b\\c
+            into=“inbox”            | inbox
+            into=inbox # nightly    | inbox
+            into=./~                | ./~
+            into=it's#1             | it's#1
+            into=Track #1 # first   | Track #1
+            into: a\\u0062 \\# c    | ab # c
+            into my inbox           | my inbox
+            """)
+    void shouldReadAPath(final String line, final String path) throws IOException {
+        assertEquals(
+                List.of("receive", "--into=" + path.replace("HOME", UserDirectory.home())),
+                expand(line.getBytes(UTF_8)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"inbox", "\"a\" b", "inbox #nightly", "inbox ; nightly", "~bob/inbox", "$HOME/inbox"})
+    void shouldRefuseAnAmbiguousPath(final String path) {
+        assertRefused(("\ninto=" + path).getBytes(UTF_8), "line 2: into=" + path + ": ");
+    }
+
+    @Command(name = "copy")
+    static final class Copy {
+        @Mixin
+        ConfigFile config;
+
+        @Option(names = {"--exclude", "--exclude-from"})
+        List<String> patterns = new ArrayList<>();
+
+        @Option(names = "--name")
+        String name;
+    }
+
+    @Test
+    void shouldAddExcludesAndReplaceOtherValues() throws IOException {
+        final Path file =
+                Files.writeString(folder.resolve("config"), "name=x\nexclude=a\nexclude-from=b\nexclude=c\nname=y");
+        final Copy copy = new Copy();
+        final CommandLine command = new CommandLine(copy);
+        command.parseArgs(ConfigFile.expand(command, new String[] {"--config=" + file, "--exclude=d"}));
+        assertEquals(List.of("a", "b", "c", "d"), copy.patterns);
+        assertEquals("y", copy.name);
+    }
+
+    @Test
+    void shouldAcceptALegacyEncodingOnlyInComments() throws IOException {
+        assertEquals(
+                List.of("receive", "--into=a"), expand("# Büro\ninto=a # Büro".getBytes(StandardCharsets.ISO_8859_1)));
+        assertRefused("into=Büro".getBytes(StandardCharsets.ISO_8859_1), "line 1: has an unknown encoding");
+    }
+
+    @Test
+    void shouldRefuseFilesThatAreNoText() {
+        assertRefused(new byte[8], "line 1: contains a zero byte");
+        assertRefused(new byte[2 << 20], "the file is longer than");
+        assertRefused(Arrays.copyOf("into=ab".getBytes(StandardCharsets.UTF_16), 15), "line 1: is not valid UTF-16");
+    }
+}
