@@ -1,6 +1,7 @@
 package io.venation.file;
 
 import java.time.Instant;
+import java.time.temporal.ChronoField;
 
 /**
  * Contains the attributes of an entry of a source at one moment, from one system call.
@@ -42,7 +43,7 @@ public record EntryState(
     /** Returns whether the entry was written so recently that another write could leave its times unchanged. */
     public boolean mayChangeUnseen() {
         // A time without a fraction is from a file system that counts in steps of one or two seconds.
-        return hasChangedWithin(FileState.CLOCK_TICK_MS + (changed.getNano() == 0 ? 2_000 : 0));
+        return hasChangedWithin(FileState.CLOCK_TICK_MS + (changed.get(ChronoField.NANO_OF_SECOND) == 0 ? 2_000 : 0));
     }
 
     boolean hasChangedWithin(final long durationMs) {

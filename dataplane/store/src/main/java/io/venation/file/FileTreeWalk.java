@@ -10,7 +10,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -47,7 +46,7 @@ public final class FileTreeWalk implements AutoCloseable {
             Pattern.quote(TemporaryFiles.PREFIX) + "([0-9a-f]{16}-(record|[0-9]+\\.part)|doctor-[0-9]{9,})");
 
     private record Level(
-            int descriptor, byte[] name, byte[] relative, EntryState state, int mode, Iterator<byte[]> names) {}
+            int descriptor, byte[] name, byte[] relative, EntryState state, int mode, Deque<byte[]> names) {}
 
     private final Path root;
     private final SourceOptions options;
@@ -106,13 +105,13 @@ public final class FileTreeWalk implements AutoCloseable {
             if (level == null) {
                 return false;
             }
-            if (!level.names.hasNext()) {
+            if (level.names.isEmpty()) {
                 moveTo(level.name, level.relative);
                 state = level.state;
                 kind = Kind.DIRECTORY_END;
                 return true;
             }
-            final byte[] next = level.names.next();
+            final byte[] next = level.names.remove();
             final byte[] previous = relative;
             parent = level.descriptor;
             moveTo(next, RawPath.below(level.relative, next));
@@ -332,7 +331,7 @@ public final class FileTreeWalk implements AutoCloseable {
             }
             final int mode = AccessControlList.limit(descriptor, state.mode());
             final List<byte[]> names = isOtherFileSystem() ? List.of() : calls.names(descriptor);
-            levels.push(new Level(descriptor, name, relative, state, mode, names.iterator()));
+            levels.push(new Level(descriptor, name, relative, state, mode, new ArrayDeque<>(names)));
             kind = Kind.DIRECTORY_BEGIN;
         } catch (final IOException | RuntimeException e) {
             calls.close(descriptor);

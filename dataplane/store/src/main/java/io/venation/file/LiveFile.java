@@ -41,9 +41,12 @@ public final class LiveFile implements ScatteringByteChannel {
 
     private static final long RECENT_MS = 1_000;
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(FileState.CLOCK_TICK_MS);
+    /** How long a file is watched that has grown or failed. Its writer may be in the middle of rewriting it. */
+    private static final long WATCH_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final long WAIT_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** The longest time that one walk waits for the timestamps of files to settle. Checksums then replace the wait. */
-    private static final long WAIT_LIMIT_NS = TimeUnit.SECONDS.toNanos(1);
+    /** After one walk has waited so long, it waits only one tick for each further file that is being written. */
+    private static final long WAIT_LIMIT_NS = TimeUnit.SECONDS.toNanos(3);
     /** How often the first checksum follows a file that grows meanwhile. */
     private static final int CATCH_UP_LIMIT = 8;
     /** After so many bytes, a read checks whether it is worth continuing. */
@@ -55,8 +58,10 @@ public final class LiveFile implements ScatteringByteChannel {
     private int descriptor = -1;
     private FileChannel channel;
     private EntryState state;
+    private EntryState latest;
+    private boolean hasGrown;
     private int mode;
-    private long openedNs;
+    private long startNs;
     private long waitedNs;
     private boolean hasChecksum;
     private long expectedChecksum;
@@ -77,7 +82,7 @@ public final class LiveFile implements ScatteringByteChannel {
             if (!isOpen()) {
                 open();
             }
-            if (awaitsTick() || (hasChecksum && !takeChecksum())) {
+            if (hasChecksum && !takeChecksum()) {
                 return Status.PENDING;
             }
             mode = AccessControlList.limit(descriptor, state.mode());
@@ -150,10 +155,11 @@ public final class LiveFile implements ScatteringByteChannel {
                 requireChecksum();
                 checkState();
                 requireEnd();
-                isRereading = !isSettled;
+                isRereading = !isSettled || walk.isRetry();
             }
             if (isRereading) {
-                if (!checksum.readSome(channel, state.size())) {
+                checkState();
+                if (((hasGrown || walk.isRetry()) && waits(WATCH_NS)) || !checksum.readSome(channel, state.size())) {
                     return Status.PENDING;
                 }
                 requireChecksum();
@@ -174,8 +180,10 @@ public final class LiveFile implements ScatteringByteChannel {
         hasChecksum =
                 state.mayChangeUnseen() || (!walk.isStrict() && (walk.isRetry() || state.hasChangedWithin(RECENT_MS)));
         channel = FileChannel.open(Path.of(SourceCalls.place(descriptor)));
-        openedNs = System.nanoTime();
+        startNs = System.nanoTime();
         checksum.reset();
+        latest = state;
+        hasGrown = false;
         catchUpCount = 0;
         isSettled = true;
         isRereading = false;
@@ -183,12 +191,9 @@ public final class LiveFile implements ScatteringByteChannel {
         failure = null;
     }
 
-    /** Waits a little for the clock of the file system, so that the next write changes the state. */
-    private boolean awaitsTick() {
-        if (!hasChecksum
-                || waitedNs >= WAIT_LIMIT_NS
-                || System.nanoTime() - openedNs > TICK_NS
-                || !state.mayChangeUnseen()) {
+    /** Waits a moment, unless the duration has passed since {@link #startNs}. Returns whether it has waited. */
+    private boolean waits(final long durationNs) {
+        if (System.nanoTime() - startNs > (waitedNs < WAIT_LIMIT_NS ? durationNs : TICK_NS)) {
             return false;
         }
         LockSupport.parkNanos(WAIT_NS);
@@ -200,9 +205,13 @@ public final class LiveFile implements ScatteringByteChannel {
     private boolean takeChecksum() throws IOException {
         while (checksum.readSome(channel, state.size())) {
             final EntryState now = checkState();
+            if (now.equals(state) && !hasGrown && state.mayChangeUnseen() && waits(TICK_NS)) {
+                return false; // after the tick, each write changes the state
+            }
             if (now.equals(state) || catchUpCount++ == CATCH_UP_LIMIT) {
                 isSettled &= !state.mayChangeUnseen();
                 expectedChecksum = checksum.reset();
+                startNs = System.nanoTime();
                 return true;
             }
             state = now;
@@ -238,12 +247,14 @@ public final class LiveFile implements ScatteringByteChannel {
     /** Returns the current state, unless it shows a change that cannot be accepted as growth. */
     private EntryState checkState() throws IOException {
         final EntryState now = walk.calls().state(descriptor);
-        if (!now.equals(state)) {
+        if (!now.equals(latest)) {
             // An append sets the times before the size, so a file that has grown before can show new times alone.
-            final boolean mayGrow = now.size() > state.size() || (now.size() == state.size() && catchUpCount > 0);
+            final boolean mayGrow = now.size() > latest.size() || (now.size() == latest.size() && hasGrown);
             if (walk.isStrict() || !hasChecksum || !mayGrow || now.mode() != state.mode()) {
                 throw new Changed();
             }
+            latest = now;
+            hasGrown = true;
             isSettled = false;
         }
         return now;
