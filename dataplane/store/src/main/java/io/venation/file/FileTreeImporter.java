@@ -14,8 +14,10 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.agrona.CloseHelper;
@@ -41,11 +43,16 @@ public final class FileTreeImporter {
         END_DIRECTORY
     }
 
+    /** An open directory: its entries so far, the counts of the incomplete ones, and the failures of the job before it. */
+    private record Level(List<DirectoryEntry> entries, Map<ByteName, Long> missingCounts, long failedBefore) {}
+
     private final ObjectWriter files;
     private final DirectoryWriter directories;
     private final LongConsumer progress;
     private final CopiedModes modes;
-    private final Deque<List<DirectoryEntry>> open = new ArrayDeque<>();
+    private final Deque<Level> open = new ArrayDeque<>();
+    private final boolean marksIncomplete;
+    private OmittedEntries omitted;
     private Path source;
     private FileTreeWalk walk;
     private LiveFile file;
@@ -91,6 +98,7 @@ public final class FileTreeImporter {
             final int highestVersion,
             final Consumer<String> onWarning) {
         modes = new CopiedModes(highestVersion >= ObjectLayout.EXTENDED_VERSION, onWarning);
+        marksIncomplete = highestVersion >= ObjectLayout.EXTENDED_VERSION;
         files = new ObjectWriter(store);
         directories = new DirectoryWriter(store);
         this.progress = progress;
@@ -141,6 +149,7 @@ public final class FileTreeImporter {
         directories.reset();
         open.clear();
         this.source = source;
+        this.omitted = omitted;
         walk = new FileTreeWalk(source, options, omitted);
         file = new LiveFile(walk);
         phase = Phase.WALK;
@@ -193,11 +202,11 @@ public final class FileTreeImporter {
     private void enter() throws IOException {
         walk.next();
         switch (walk.kind()) {
-            case DIRECTORY_BEGIN -> open.push(new ArrayList<>());
+            case DIRECTORY_BEGIN -> open.push(new Level(new ArrayList<>(), new HashMap<>(), omitted.failedCount()));
             case FILE -> beginFile();
             case LINK -> add(new DirectoryEntry.Link(name(), walk.state().modified(), ByteName.of(walk.linkText())));
             case DIRECTORY_END -> {
-                ending = open.element().iterator();
+                ending = open.element().entries.iterator();
                 phase = Phase.END_DIRECTORY;
             }
         }
@@ -205,13 +214,15 @@ public final class FileTreeImporter {
 
     private void endSome() {
         for (int i = 0; i < STEP_ENTRY_COUNT && ending.hasNext(); i++) {
-            directories.add(ending.next());
+            final DirectoryEntry entry = ending.next();
+            directories.add(entry, open.element().missingCounts.getOrDefault(entry.name(), 0L));
         }
         if (ending.hasNext()) {
             return;
         }
         ending = null;
-        final int count = open.pop().size();
+        final Level level = open.pop();
+        final int count = level.entries.size();
         final Digest directory = directories.finish();
         final int mode = modes.ofDirectory(walk);
         phase = Phase.WALK;
@@ -220,11 +231,14 @@ public final class FileTreeImporter {
             root = directory;
             return;
         }
+        if (marksIncomplete && omitted.failedCount() > level.failedBefore) {
+            open.element().missingCounts.put(name(), omitted.failedCount() - level.failedBefore);
+        }
         add(new DirectoryEntry.Directory(name(), mode, walk.state().modified(), count, directory));
     }
 
     private void add(final DirectoryEntry entry) {
-        open.element().add(entry);
+        open.element().entries.add(entry);
     }
 
     private ByteName name() {

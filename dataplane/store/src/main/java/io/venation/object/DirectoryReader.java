@@ -27,6 +27,8 @@ import java.util.function.Consumer;
  * <p>One thread: the one that uses the source. The returned entries are values and remain valid.
  */
 public final class DirectoryReader {
+    private static final long NO_ENTRY = 0;
+
     private final NodeCursor cursor;
 
     private DirectoryReader(
@@ -120,13 +122,30 @@ public final class DirectoryReader {
      */
     public DirectoryEntry find(final ByteName name) {
         try {
-            return search(name);
+            final long entry = search(name);
+            return entry == NO_ENTRY ? null : entry(entry);
         } finally {
             Reference.reachabilityFence(this);
         }
     }
 
-    private DirectoryEntry search(final ByteName name) {
+    /**
+     * Returns how many entries of its source are missing below an entry, because they could not be read.
+     *
+     * @param name name of the entry.
+     * @return 0 if the entry is complete, or if there is none.
+     * @throws ObjectDamageException if a node on the way is missing or invalid.
+     */
+    public long missingCount(final ByteName name) {
+        try {
+            final long entry = search(name);
+            return entry == NO_ENTRY ? 0 : EntryAttributes.missingCount(entry);
+        } finally {
+            Reference.reachabilityFence(this);
+        }
+    }
+
+    private long search(final ByteName name) {
         long low = 0;
         long high = size();
         while (low < high) {
@@ -141,10 +160,10 @@ public final class DirectoryReader {
                 index++;
             }
             if (order == 0) {
-                return entry(entry);
+                return entry;
             }
             if (index > 0 && index < count) {
-                return null;
+                return NO_ENTRY;
             }
             if (index == 0) {
                 high = cursor.start(0);
@@ -152,7 +171,7 @@ public final class DirectoryReader {
                 low = cursor.start(0) + count;
             }
         }
-        return null;
+        return NO_ENTRY;
     }
 
     /** Decodes an entry of a checked node. */

@@ -64,6 +64,21 @@ public final class DirectoryWriter {
      * @throws IllegalArgumentException if its name is not greater.
      */
     public void add(final DirectoryEntry entry) {
+        add(entry, 0);
+    }
+
+    /**
+     * Appends an entry that can be an incomplete directory.
+     *
+     * @param entry        as for {@link #add(DirectoryEntry)}.
+     * @param missingCount entries of the source that are missing below it. Above 0, the node gets {@link ObjectLayout#EXTENDED_VERSION}.
+     * @throws IllegalArgumentException if its name is not greater, or the count is not valid for it.
+     */
+    public void add(final DirectoryEntry entry, final long missingCount) {
+        if (missingCount < 0 || (missingCount > 0 && !(entry instanceof DirectoryEntry.Directory))) {
+            throw new IllegalArgumentException(
+                    "missingCount=" + missingCount + ": must be 0, or positive for a directory");
+        }
         if (lastName != null && lastName.compareTo(entry.name()) >= 0) {
             throw new IllegalArgumentException(
                     "name=" + entry.name() + ": must be greater than the previous name, " + lastName);
@@ -71,11 +86,15 @@ public final class DirectoryWriter {
         final byte[] name = entry.name().bytes();
         final int length = ENTRY_NAME_OFFSET
                 + name.length
-                + (entry instanceof final DirectoryEntry.Link link ? link.text().length() : DIGEST_LENGTH);
+                + (entry instanceof final DirectoryEntry.Link link ? link.text().length() : DIGEST_LENGTH)
+                + (missingCount > 0 ? EntryAttributes.MISSING_COUNT_LENGTH : 0);
         if (length > LatticeFrame.LENGTH - used) {
             end();
         }
         put(entry, name);
+        if (missingCount > 0) {
+            EntryAttributes.putMissingCount(node + used, missingCount);
+        }
         version = Math.max(version, ObjectLayout.entryVersion(node + used));
         lastName = entry.name();
         used += length;

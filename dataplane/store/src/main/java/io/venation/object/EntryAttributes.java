@@ -21,6 +21,10 @@ final class EntryAttributes {
     static final int MAX_LENGTH = 1_024;
 
     private static final int HEADER_LENGTH = 2;
+    /** The type of the number of source entries that are missing below a directory. */
+    private static final int MISSING_COUNT = 5;
+    /** Bytes that {@link #putMissingCount} adds to an entry. */
+    static final int MISSING_COUNT_LENGTH = Short.BYTES + HEADER_LENGTH + Long.BYTES;
 
     private EntryAttributes() {}
 
@@ -31,6 +35,31 @@ final class EntryAttributes {
     /** Returns the bytes of an entry's attributes, with their length field; 0 if it has none. */
     static int length(final long entry) {
         return arePresent(entry) ? Short.BYTES + OffHeap.getU16(entry + ObjectLayout.entryAttributesOffset(entry)) : 0;
+    }
+
+    /** Marks an entry that has no attributes yet as an incomplete directory. */
+    static void putMissingCount(final long entry, final long count) {
+        final long start = entry + ObjectLayout.entryAttributesOffset(entry);
+        final long attribute = start + Short.BYTES;
+        OffHeap.putU16(entry + ObjectLayout.ENTRY_MODE_OFFSET, ObjectLayout.entryMode(entry) | PRESENT);
+        OffHeap.putU16(start, HEADER_LENGTH + Long.BYTES);
+        OffHeap.putU8(attribute, MISSING_COUNT);
+        OffHeap.putU8(attribute + 1, Long.BYTES);
+        OffHeap.putU64(attribute + HEADER_LENGTH, count);
+    }
+
+    /** Returns the number of source entries that are missing below a checked entry. An invalid value counts as 1. */
+    static long missingCount(final long entry) {
+        final long start = entry + ObjectLayout.entryAttributesOffset(entry);
+        long attribute = start + Short.BYTES;
+        while (attribute < start + length(entry)) {
+            final long valueLength = OffHeap.getU8(attribute + 1);
+            if (OffHeap.getU8(attribute) == MISSING_COUNT) {
+                return valueLength == Long.BYTES ? Math.max(1, OffHeap.getU64(attribute + HEADER_LENGTH)) : 1;
+            }
+            attribute += HEADER_LENGTH + valueLength;
+        }
+        return 0;
     }
 
     /**

@@ -119,8 +119,22 @@ public final class SnapshotWriter {
      * @throws SnapshotException if the name is invalid or in use, or if a frame reachable from the root is missing.
      */
     public Snapshot create(final String name, final Digest root, final OptionalInt topMode, final Instant created) {
+        return create(name, root, topMode, 0, created);
+    }
+
+    /**
+     * Creates a snapshot that can be incomplete. See {@link #create(String, Digest, OptionalInt, Instant)}.
+     *
+     * @param missingCount entries of the source that the directory {@code root} lacks; 0 if it is complete.
+     */
+    public Snapshot create(
+            final String name,
+            final Digest root,
+            final OptionalInt topMode,
+            final long missingCount,
+            final Instant created) {
         requireFree(name);
-        return write(name, root, topMode, created, false);
+        return write(name, root, topMode, missingCount, created, false);
     }
 
     /**
@@ -147,10 +161,24 @@ public final class SnapshotWriter {
      * @throws SnapshotException if the name is invalid, or if a frame reachable from the root is missing.
      */
     public Snapshot replace(final String name, final Digest root, final OptionalInt topMode, final Instant created) {
+        return replace(name, root, topMode, 0, created);
+    }
+
+    /**
+     * Replaces a snapshot with one that can be incomplete. See {@link #replace(String, Digest, OptionalInt, Instant)}.
+     *
+     * @param missingCount entries of the source that the directory {@code root} lacks; 0 if it is complete.
+     */
+    public Snapshot replace(
+            final String name,
+            final Digest root,
+            final OptionalInt topMode,
+            final long missingCount,
+            final Instant created) {
         requireValid(name);
         final List<Digest> earlier =
                 store.names().isPresent() ? List.of() : named(name); // a store that assigns names replaces it itself
-        final Snapshot snapshot = write(name, root, topMode, created, true);
+        final Snapshot snapshot = write(name, root, topMode, missingCount, created, true);
         for (final Digest each : earlier) {
             each.write(digest);
             while (!each.equals(snapshot.digest()) && store.unpin(digest)) {
@@ -164,6 +192,7 @@ public final class SnapshotWriter {
             final String name,
             final Digest root,
             final OptionalInt topMode,
+            final long missingCount,
             final Instant created,
             final boolean isReplacing) {
         requireComplete(root);
@@ -179,7 +208,8 @@ public final class SnapshotWriter {
                     case TREE -> new DirectoryEntry.Tree(Snapshots.ROOT, created, length, root);
                     case FRAME ->
                         throw new SnapshotException("root " + root + ": not a file, directory or ordered map");
-                });
+                },
+                missingCount);
         final Instant labelTime = topMode.isPresent() ? created.plus(Snapshots.VERSION_2_MARK) : created;
         writer.add(new DirectoryEntry.Link(Snapshots.LABEL, labelTime, ByteName.of("1 " + sequence + " " + name)));
         final Digest address = writer.finish();

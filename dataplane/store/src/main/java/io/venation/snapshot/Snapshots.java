@@ -240,6 +240,19 @@ public final class Snapshots {
     }
 
     /**
+     * Reads how many entries of its source a snapshot lacks, because they could not be read.
+     *
+     * @param reader   opens the snapshot.
+     * @param snapshot of the reader's source.
+     * @return 0 if the snapshot is complete.
+     * @throws ObjectDamageException if the frame is missing or damaged.
+     */
+    public static long missingCount(final DirectoryReader reader, final Snapshot snapshot) {
+        reader.open(snapshot.digest());
+        return reader.missingCount(ROOT);
+    }
+
+    /**
      * Reads a snapshot from any source, and verifies its own frame.
      *
      * @param source          provides the frame.

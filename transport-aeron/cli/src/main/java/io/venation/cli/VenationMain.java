@@ -44,7 +44,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         usageHelpAutoWidth = false,
         exitCodeListHeading = "Exit codes:%n",
-        exitCodeList = {" 0:done", " 1:the work failed", " 2:invalid command line"})
+        exitCodeList = {" 0:done", " 1:the work failed", " 2:invalid command line", " 3:a copy lacks the listed entries"
+        })
 public final class VenationMain implements Runnable {
     /** The work is done. */
     public static final int EXIT_OK = 0;

@@ -54,10 +54,10 @@ public record StoredPath(String text, String object, List<ByteName> names) {
         }
     }
 
-    /** Represents the object at the end of a path. It has a mode if its directory or snapshot has recorded one. */
-    public record Target(RootKind kind, Digest root, OptionalInt mode) {
+    /** Represents the object at the end of a path. Its directory or snapshot can record a mode, and a number of entries that it lacks. */
+    public record Target(RootKind kind, Digest root, OptionalInt mode, long missingCount) {
         public Target(final RootKind kind, final Digest root) {
-            this(kind, root, OptionalInt.empty());
+            this(kind, root, OptionalInt.empty(), 0);
         }
     }
 
@@ -75,7 +75,11 @@ public record StoredPath(String text, String object, List<ByteName> names) {
             final Snapshot snapshot = Snapshots.read(reader, target.root);
             target = snapshot == null
                     ? target
-                    : new Target(snapshot.kind(), snapshot.root(), Snapshots.topMode(reader, snapshot));
+                    : new Target(
+                            snapshot.kind(),
+                            snapshot.root(),
+                            Snapshots.topMode(reader, snapshot),
+                            Snapshots.missingCount(reader, snapshot));
         }
         for (final ByteName name : names) {
             if (target.kind != RootKind.DIRECTORY) {
@@ -85,9 +89,10 @@ public record StoredPath(String text, String object, List<ByteName> names) {
             target = switch (reader.find(name)) {
                 case null -> throw new CommandFailure(text + ": no such file or directory");
                 case final DirectoryEntry.File file ->
-                    new Target(RootKind.FILE, file.root(), OptionalInt.of(file.mode()));
+                    new Target(RootKind.FILE, file.root(), OptionalInt.of(file.mode()), 0);
                 case final DirectoryEntry.Directory inner ->
-                    new Target(RootKind.DIRECTORY, inner.root(), OptionalInt.of(inner.mode()));
+                    new Target(
+                            RootKind.DIRECTORY, inner.root(), OptionalInt.of(inner.mode()), reader.missingCount(name));
                 case final DirectoryEntry.Tree tree -> new Target(RootKind.TREE, tree.root());
                 case DirectoryEntry.Link _ ->
                     throw new CommandFailure(text + ": is a symbolic link. Use its directory instead");

@@ -20,9 +20,7 @@ public final class OmissionReport {
 
     /** Returns the fields to add to the result of {@code --json}. */
     public static Map<String, Object> fields(final OmittedEntries omitted) {
-        final Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("complete", omitted.isComplete());
-        fields.put("failed_count", omitted.failedCount());
+        final Map<String, Object> fields = fields(omitted.failedCount());
         fields.put("failed", entries(omitted.failed()));
         fields.put("skipped_count", omitted.skippedCount());
         fields.put("skipped", entries(omitted.skipped()));
@@ -37,6 +35,21 @@ public final class OmissionReport {
         console.error("incomplete: " + count(omitted.failedCount())
                 + " not copied. Remove the cause and run the command again, or use --exclude");
         return VenationMain.EXIT_INCOMPLETE;
+    }
+
+    /** Returns the fields that describe a stored object which lacks so many entries of its source. */
+    public static Map<String, Object> fields(final long failedCount) {
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("complete", failedCount == 0);
+        fields.put("failed_count", failedCount);
+        return fields;
+    }
+
+    /** Warns if a stored object lacks entries of its source. */
+    public static void warnIfIncomplete(final Console console, final String object, final long failedCount) {
+        if (failedCount > 0) {
+            console.error(object + " is incomplete: " + count(failedCount) + " of its source could not be stored");
+        }
     }
 
     /** Returns a number of entries in words. */

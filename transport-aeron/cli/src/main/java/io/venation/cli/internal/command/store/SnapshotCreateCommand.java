@@ -4,16 +4,21 @@ import io.venation.cli.CommandFailure;
 import io.venation.cli.Json;
 import io.venation.cli.RawText;
 import io.venation.cli.VenationMain;
+import io.venation.cli.internal.option.SourceSelection;
 import io.venation.cli.internal.option.StoredPath;
 import io.venation.cli.internal.text.Amount;
+import io.venation.cli.internal.text.OmissionReport;
 import io.venation.host.DistributedCAM;
+import io.venation.object.DirectoryReader;
 import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
 import io.venation.snapshot.Snapshot;
 import io.venation.snapshot.SnapshotWriter;
+import io.venation.snapshot.Snapshots;
 import io.venation.store.MappedFrameStore;
 import io.venation.store.RootedStore;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -22,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -57,8 +63,13 @@ public final class SnapshotCreateCommand extends SingleStoreCommand {
 
     @Option(
             names = "--replace",
-            description = "If there is a snapshot of this name, remove it as soon as the new one is complete.")
+            description =
+                    "If there is a snapshot of this name, remove it as soon as the new one is stored. If only the old"
+                            + " one is complete, its contents stay pinned.")
     private boolean isReplacing;
+
+    @Mixin
+    private SourceSelection selection;
 
     @Override
     protected int run() throws IOException {
@@ -73,7 +84,13 @@ public final class SnapshotCreateCommand extends SingleStoreCommand {
                 ? suite()
                 : MappedFrameStore.suite(directory()).orElse(Suite.DEFAULT);
         final Optional<SourceImport> files =
-                source == null ? Optional.empty() : Optional.of(new SourceImport(this, source));
+                source == null ? Optional.empty() : Optional.of(new SourceImport(this, source, selection));
+        if (files.isEmpty()) {
+            selection.requireUnused("--root");
+        } else if (selection.isDryRun()) {
+            return files.get().dryRun();
+        }
+        final long missingCount;
         final Snapshot snapshot;
         final Map<String, Object> counts = new LinkedHashMap<>();
         final String text;
@@ -93,17 +110,22 @@ public final class SnapshotCreateCommand extends SingleStoreCommand {
             if (files.isPresent()) {
                 object = files.get().run(store).root();
                 mode = files.get().topMode();
+                missingCount = files.get().omitted().failedCount();
             } else {
                 final StoredPath.Target stored = root.resolve(store, kernels(), suite);
                 object = stored.root();
                 mode = stored.mode();
+                missingCount = stored.missingCount();
             }
             if (files.isEmpty() && store instanceof final DistributedCAM network && !network.offer(object)) {
                 throw new CommandFailure(object + ": a frame is missing");
             }
+            if (isReplacing && missingCount > 0) {
+                pinCompleteContents(store, suite);
+            }
             snapshot = isReplacing
-                    ? snapshots.replace(name, object, mode, Instant.now())
-                    : snapshots.create(name, object, mode, Instant.now());
+                    ? snapshots.replace(name, object, mode, missingCount, Instant.now())
+                    : snapshots.create(name, object, mode, missingCount, Instant.now());
             if (store instanceof final DistributedCAM network) {
                 text = NetworkUpload.report(network, counts);
             } else {
@@ -115,12 +137,42 @@ public final class SnapshotCreateCommand extends SingleStoreCommand {
         if (json()) {
             final Map<String, Object> fields = SnapshotListCommand.fields(snapshot);
             fields.putAll(counts);
+            fields.putAll(
+                    files.isPresent()
+                            ? OmissionReport.fields(files.get().omitted())
+                            : OmissionReport.fields(missingCount));
             fields.put("seconds", seconds);
             console().line(Json.of(fields));
         } else {
             console().line(String.format(Locale.ROOT, "%s, %.3f s", text, seconds));
             console().line(snapshot.digest().toString());
         }
-        return VenationMain.EXIT_OK;
+        if (files.isPresent()) {
+            return OmissionReport.finish(console(), files.get().omitted());
+        }
+        OmissionReport.warnIfIncomplete(console(), name, missingCount);
+        return missingCount == 0 ? VenationMain.EXIT_OK : VenationMain.EXIT_INCOMPLETE;
+    }
+
+    /** The snapshot that is replaced can have the last copy of an entry that can no longer be read. */
+    private void pinCompleteContents(final RootedStore store, final Suite suite) {
+        final DirectoryReader reader = DirectoryReader.verifying(store, kernels(), suite.digestAlgorithm());
+        for (final Snapshot earlier : new Snapshots(store, kernels(), suite.digestAlgorithm()).list()) {
+            if (earlier.name().equals(name) && Snapshots.missingCount(reader, earlier) == 0) {
+                pin(store, earlier.root());
+                console()
+                        .error("the earlier snapshot " + name
+                                + " was complete, so its contents stay pinned. To remove them:"
+                                + " venation store rm --store " + location() + " " + earlier.root());
+            }
+        }
+    }
+
+    private static void pin(final RootedStore store, final Digest object) {
+        try (Arena arena = Arena.ofConfined()) {
+            if (!store.roots().containsKey(object) && !store.pin(StoredPath.write(object, arena))) {
+                throw new CommandFailure(object + ": a frame of the earlier snapshot is missing. Choose another NAME");
+            }
+        }
     }
 }

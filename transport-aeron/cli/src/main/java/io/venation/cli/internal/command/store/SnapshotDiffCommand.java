@@ -5,6 +5,7 @@ import io.venation.cli.RawText;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StoredPath;
 import io.venation.cli.internal.text.MapKeyText;
+import io.venation.cli.internal.text.OmissionReport;
 import io.venation.graph.RootKind;
 import io.venation.object.ByteName;
 import io.venation.object.DirectoryEntry;
@@ -54,6 +55,8 @@ public final class SnapshotDiffCommand extends SingleStoreCommand {
         return read((store, suite) -> {
             final StoredPath.Target first = before.resolve(store, kernels(), suite);
             final StoredPath.Target second = after.resolve(store, kernels(), suite);
+            OmissionReport.warnIfIncomplete(console(), before.text(), first.missingCount());
+            OmissionReport.warnIfIncomplete(console(), after.text(), second.missingCount());
             final VerifyingSource source = new VerifyingSource(store, kernels(), suite.digestAlgorithm());
             trees = new TreeDiff(source, source);
             final boolean areDirectories = first.kind() == RootKind.DIRECTORY && second.kind() == RootKind.DIRECTORY;

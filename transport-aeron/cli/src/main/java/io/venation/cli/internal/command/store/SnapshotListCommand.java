@@ -3,6 +3,8 @@ package io.venation.cli.internal.command.store;
 import io.venation.cli.Json;
 import io.venation.cli.VenationMain;
 import io.venation.cli.internal.process.Terminal;
+import io.venation.cli.internal.text.OmissionReport;
+import io.venation.object.DirectoryReader;
 import io.venation.snapshot.Snapshot;
 import io.venation.snapshot.Snapshots;
 import java.io.IOException;
@@ -21,18 +23,26 @@ public final class SnapshotListCommand extends SingleStoreCommand {
     @Override
     protected int run() throws IOException {
         return read((store, suite) -> {
-            new Snapshots(store, kernels(), suite.digestAlgorithm()).list().forEach(this::print);
+            final DirectoryReader reader = DirectoryReader.verifying(store, kernels(), suite.digestAlgorithm());
+            for (final Snapshot snapshot : new Snapshots(store, kernels(), suite.digestAlgorithm()).list()) {
+                print(snapshot, Snapshots.missingCount(reader, snapshot));
+            }
             return VenationMain.EXIT_OK;
         });
     }
 
-    private void print(final Snapshot snapshot) {
-        console()
-                .line(
-                        json()
-                                ? Json.of(fields(snapshot))
-                                : Terminal.digest(console(), snapshot.digest()) + " "
-                                        + snapshot.created().truncatedTo(ChronoUnit.SECONDS) + " " + snapshot.name());
+    private void print(final Snapshot snapshot, final long missingCount) {
+        if (json()) {
+            final Map<String, Object> fields = fields(snapshot);
+            fields.putAll(OmissionReport.fields(missingCount));
+            console().line(Json.of(fields));
+        } else {
+            final String note =
+                    missingCount == 0 ? "" : " (incomplete: lacks " + OmissionReport.count(missingCount) + ")";
+            console()
+                    .line(Terminal.digest(console(), snapshot.digest()) + " "
+                            + snapshot.created().truncatedTo(ChronoUnit.SECONDS) + " " + snapshot.name() + note);
+        }
     }
 
     static Map<String, Object> fields(final Snapshot snapshot) {

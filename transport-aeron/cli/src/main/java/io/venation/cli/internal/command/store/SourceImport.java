@@ -1,10 +1,15 @@
 package io.venation.cli.internal.command.store;
 
 import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.option.SourceSelection;
 import io.venation.cli.internal.process.Progress;
 import io.venation.cli.internal.process.Signals;
+import io.venation.cli.internal.text.OmissionReport;
 import io.venation.file.FileTreeImporter;
 import io.venation.file.FileTreeScan;
+import io.venation.file.OmittedEntries;
+import io.venation.file.RawPath;
+import io.venation.file.SourceOptions;
 import io.venation.file.SourcePaths;
 import io.venation.object.ObjectLayout;
 import io.venation.object.ObjectWriter;
@@ -30,28 +35,52 @@ final class SourceImport {
     /** The file or directory; absent for standard input. */
     private final Optional<Path> source;
 
+    private final SourceOptions options;
+    private final OmittedEntries omitted;
     private final long totalBytes;
     private OptionalInt topMode = OptionalInt.empty();
 
     /** Checks the source. The store need not exist yet. */
-    SourceImport(final SingleStoreCommand command, final Path path) throws IOException {
+    SourceImport(final SingleStoreCommand command, final Path path, final SourceSelection selection)
+            throws IOException {
         this.command = command;
         final boolean isNetwork = command.isNetwork(); // checks --store first
+        omitted = OmissionReport.collector(command.console());
         if (path.toString().equals("-")) {
+            selection.requireUnused("standard input");
+            options = SourceOptions.STRICT;
             source = Optional.empty();
             totalBytes = -1;
             return;
         }
+        options = selection.options();
         final Path from = SourcePaths.existing(path);
         if (!isNetwork && Files.isDirectory(from)) {
             final Path to = SourcePaths.target(command.directory());
-            if (to.startsWith(from) || from.startsWith(to)) {
-                throw new CommandFailure("--store " + command.directory() + " and PATH " + path
-                        + ": one is inside the other. Choose separate directories");
+            if ((to.startsWith(from) && !isExcluded(from, to)) || from.startsWith(to)) {
+                throw new CommandFailure(
+                        "--store " + command.directory() + " and PATH " + path
+                                + ": one is inside the other. Choose separate directories, or leave the store out with --exclude");
             }
         }
         source = Optional.of(from);
-        totalBytes = FileTreeScan.of(from).bytes();
+        totalBytes = selection.isDryRun() ? -1 : FileTreeScan.of(from, options).bytes();
+    }
+
+    private boolean isExcluded(final Path root, final Path directory) {
+        return !directory.equals(root)
+                && (options.excludes().excludes(RawPath.relative(root, directory), true)
+                        || isExcluded(root, directory.getParent()));
+    }
+
+    /** Lists the entries that {@link #run} would store, and returns the exit code. */
+    int dryRun() {
+        return SourceListing.print(command.console(), source.orElseThrow(), options, command.json());
+    }
+
+    /** Returns the entries that {@link #run} has not stored. */
+    OmittedEntries omitted() {
+        return omitted;
     }
 
     /** Stores the source. If that fails, frees the added frames, so that they do not fill the disk. A network frees them with a sweep. */
@@ -79,7 +108,7 @@ final class SourceImport {
     private FileTreeImporter.Stored putFiles(final RootedStore store, final Progress progress) {
         final FileTreeImporter importer =
                 new FileTreeImporter(store, progress, ObjectLayout.EXTENDED_VERSION, command.console()::error);
-        final FileTreeImporter.Stored stored = importer.put(source.orElseThrow());
+        final FileTreeImporter.Stored stored = importer.put(source.orElseThrow(), options, omitted);
         topMode = OptionalInt.of(importer.topMode());
         return stored;
     }

@@ -8,6 +8,7 @@ import io.venation.cli.internal.option.StoredPath;
 import io.venation.cli.internal.process.Progress;
 import io.venation.cli.internal.process.Signals;
 import io.venation.cli.internal.text.Amount;
+import io.venation.cli.internal.text.OmissionReport;
 import io.venation.file.FileTreeRestorer;
 import io.venation.file.SourcePaths;
 import io.venation.graph.RootKind;
@@ -58,6 +59,7 @@ public class StoreGetCommand extends SingleStoreCommand {
                         + " venation store ls --store " + location() + " " + path.text());
             }
             report(object, restore(store, suite, object), (System.nanoTime() - startNs) / 1e9);
+            OmissionReport.warnIfIncomplete(console(), path.text(), object.missingCount());
             return VenationMain.EXIT_OK;
         });
     }
@@ -90,6 +92,7 @@ public class StoreGetCommand extends SingleStoreCommand {
             fields.put("root", object.root().toString());
             fields.put("bytes", restored.bytes());
             fields.put("files", restored.files());
+            fields.putAll(OmissionReport.fields(object.missingCount()));
             fields.put("seconds", seconds);
             console().line(Json.of(fields));
         } else {

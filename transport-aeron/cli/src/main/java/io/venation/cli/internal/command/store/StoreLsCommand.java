@@ -7,6 +7,7 @@ import io.venation.cli.internal.option.StoredPath;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.text.EntryJson;
 import io.venation.cli.internal.text.MapKeyText;
+import io.venation.cli.internal.text.OmissionReport;
 import io.venation.object.DirectoryEntry;
 import io.venation.object.DirectoryReader;
 import io.venation.object.ReferenceKind;
@@ -76,6 +77,7 @@ public final class StoreLsCommand extends SingleStoreCommand {
 
     private int list(final StoreView source, final Suite suite) {
         final StoredPath.Target object = path.resolve(source, kernels(), suite);
+        OmissionReport.warnIfIncomplete(console(), path.text(), object.missingCount());
         switch (object.kind()) {
             case DIRECTORY -> {
                 final DirectoryReader reader = DirectoryReader.verifying(source, kernels(), suite.digestAlgorithm());

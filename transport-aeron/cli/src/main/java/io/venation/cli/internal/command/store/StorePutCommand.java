@@ -2,11 +2,12 @@ package io.venation.cli.internal.command.store;
 
 import io.venation.cli.CommandFailure;
 import io.venation.cli.Json;
-import io.venation.cli.VenationMain;
+import io.venation.cli.internal.option.SourceSelection;
 import io.venation.cli.internal.option.StoreOpener;
 import io.venation.cli.internal.option.StoredPath;
 import io.venation.cli.internal.option.SuiteName;
 import io.venation.cli.internal.text.Amount;
+import io.venation.cli.internal.text.OmissionReport;
 import io.venation.file.FileTreeImporter;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.host.DistributedCAM;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -46,9 +48,15 @@ public final class StorePutCommand extends SingleStoreCommand {
             description = "Hash function for the frame digests of a new store (default blake3).")
     private DigestAlgorithm digestAlgorithm;
 
+    @Mixin
+    private SourceSelection selection;
+
     @Override
     protected int run() throws IOException {
-        final SourceImport source = new SourceImport(this, path);
+        final SourceImport source = new SourceImport(this, path, selection);
+        if (selection.isDryRun()) {
+            return source.dryRun();
+        }
         if (isNetwork()) {
             return putIntoNetwork(source);
         }
@@ -69,6 +77,7 @@ public final class StorePutCommand extends SingleStoreCommand {
             after = store.frameCount();
         }
         return report(
+                source,
                 stored,
                 startNs,
                 Map.of("frames_added", after - before, "frames", after),
@@ -90,11 +99,12 @@ public final class StorePutCommand extends SingleStoreCommand {
             }
             final Map<String, Object> fields = new LinkedHashMap<>();
             final String text = NetworkUpload.report(store, fields);
-            return report(stored, startNs, fields, (wasPinned ? "same root, " : "") + text);
+            return report(source, stored, startNs, fields, (wasPinned ? "same root, " : "") + text);
         }
     }
 
     private int report(
+            final SourceImport source,
             final FileTreeImporter.Stored stored,
             final long startNs,
             final Map<String, Object> more,
@@ -107,12 +117,13 @@ public final class StorePutCommand extends SingleStoreCommand {
             fields.put("bytes", stored.bytes());
             fields.put("files", stored.files());
             fields.putAll(more);
+            fields.putAll(OmissionReport.fields(source.omitted()));
             fields.put("seconds", seconds);
             console().line(Json.of(fields));
         } else {
             console().line(Amount.moved(stored.bytes(), stored.files(), text, seconds));
             console().line(stored.root().toString());
         }
-        return VenationMain.EXIT_OK;
+        return OmissionReport.finish(console(), source.omitted());
     }
 }

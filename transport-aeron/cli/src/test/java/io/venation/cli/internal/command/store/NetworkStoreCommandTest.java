@@ -89,6 +89,23 @@ final class NetworkStoreCommandTest {
 
     @Test
     @Tag("slow")
+    void shouldReplaceASnapshotWithAnIncompleteOne() throws Exception {
+        final Path source = Files.createDirectory(folder.resolve("source"));
+        Files.writeString(source.resolve("a.txt"), "old");
+        try (Threaded _ = start()) {
+            succeed("snapshot", "create", "site", path("source"));
+            Files.writeString(source.resolve("a.txt"), "new");
+            Files.createFile(source.resolve(".venation-notes"));
+            final CommandRun run = run("node", "snapshot", "create", "site", path("source"), "--replace");
+            assertEquals(3, run.exitCode(), run::toString);
+            assertTrue(succeed("snapshot", "list").endsWith("site (incomplete: lacks 1 entry)\n"));
+            assertEquals("new", succeed("store", "cat", "site/a.txt"));
+            assertTrue(succeed("store", "ls").contains(" directory"), "the old contents");
+        }
+    }
+
+    @Test
+    @Tag("slow")
     void shouldUseANodeLikeADirectory() throws Exception {
         final Path source = Files.createDirectories(folder.resolve("source/inner"));
         Files.writeString(source.resolve("a.txt"), "text");

@@ -1,0 +1,73 @@
+package io.venation.cli.internal.command.store;
+
+import io.venation.cli.CommandFailure;
+import io.venation.cli.Console;
+import io.venation.cli.Json;
+import io.venation.cli.RawText;
+import io.venation.cli.internal.text.Amount;
+import io.venation.cli.internal.text.OmissionReport;
+import io.venation.cli.internal.text.OsError;
+import io.venation.file.FileTreeWalk;
+import io.venation.file.OmittedEntries;
+import io.venation.file.RawPath;
+import io.venation.file.SourceOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/** Prints the entries that a command would store, for {@code --dry-run}. It opens no file and no store. */
+final class SourceListing {
+    private SourceListing() {}
+
+    /** Prints a line for each entry and one with the totals, and returns the exit code. */
+    static int print(final Console console, final Path source, final SourceOptions options, final boolean json) {
+        final OmittedEntries omitted = OmissionReport.collector(console);
+        long byteCount = 0;
+        long fileCount = 0;
+        final FileTreeWalk walk = new FileTreeWalk(source, options, omitted);
+        try (walk) {
+            while (walk.next()) {
+                final boolean isRoot = walk.relative().length == 0;
+                if (walk.kind() == FileTreeWalk.Kind.FILE && walk.checkReadable()) {
+                    byteCount += walk.state().size();
+                    fileCount++;
+                    console.line(line(isRoot ? RawPath.name(source) : walk.relative(), "file", "", json));
+                } else if (walk.kind() == FileTreeWalk.Kind.LINK) {
+                    console.line(line(walk.relative(), "link", "", json));
+                } else if (walk.kind() == FileTreeWalk.Kind.DIRECTORY_BEGIN && !isRoot) {
+                    console.line(line(walk.relative(), "directory", "/", json));
+                }
+            }
+        } catch (final IOException e) {
+            throw new CommandFailure(OsError.of(RawPath.printable(walk.path()), e), e);
+        }
+        if (json) {
+            final Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("dry_run", true);
+            fields.put("bytes", byteCount);
+            fields.put("files", fileCount);
+            fields.putAll(OmissionReport.fields(omitted));
+            console.line(Json.of(fields));
+        } else {
+            console.line(String.format(
+                    Locale.ROOT,
+                    "dry run: would store %s in %,d file%s",
+                    Amount.of(byteCount),
+                    fileCount,
+                    fileCount == 1 ? "" : "s"));
+        }
+        return OmissionReport.finish(console, omitted);
+    }
+
+    private static String line(final byte[] path, final String kind, final String suffix, final boolean json) {
+        if (!json) {
+            return RawText.decode(path) + suffix;
+        }
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("path", RawText.decode(path));
+        fields.put("kind", kind);
+        return Json.of(fields);
+    }
+}
