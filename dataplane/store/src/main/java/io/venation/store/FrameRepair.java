@@ -30,6 +30,7 @@ final class FrameRepair {
     private final ReceiptFlyweight receipt = new ReceiptFlyweight();
     private final long frame;
     private final long digest;
+    private final long restoredReceipt;
     private FrameSource source = digest -> FrameSource.NOT_FOUND;
 
     FrameRepair(
@@ -51,6 +52,7 @@ final class FrameRepair {
         this.removal = removal;
         this.listener = listener;
         frame = arena.allocate(LatticeFrame.LENGTH, 64).address();
+        restoredReceipt = arena.allocate(ReceiptLayout.LENGTH, Long.BYTES).address();
         digest = arena.allocate(Digests.LENGTH, Long.BYTES).address();
     }
 
@@ -127,11 +129,12 @@ final class FrameRepair {
         if (!isDigestWhole && !isReceiptDigestWhole) {
             return lose(slot);
         }
-        Digests.copy(computed, stored);
-        if (!isReceiptWhole && !journal.readReceipt(slot, computed, storedReceipt)) {
+        OffHeap.copy(storedReceipt, restoredReceipt, ReceiptLayout.LENGTH);
+        final boolean hasReceipt = isReceiptWhole || journal.readReceipt(slot, computed, restoredReceipt);
+        segments.of(slot).describe(segments.within(slot), computed, restoredReceipt);
+        if (!hasReceipt) {
             return lose(slot);
         }
-        segments.of(slot).markDirty();
         report(Digest.read(stored), slot, true);
         return Scrub.Finding.REPAIRED;
     }

@@ -175,7 +175,7 @@ final class JournalRecovery {
                 if (touched.add(segments.of(slot))) {
                     segments.of(slot).rewriteTables();
                 }
-                segments.of(slot).rewriteFrame(segments.within(slot));
+                segments.of(slot).rewriteFrame(segments.within(slot), segments.allowsHoles());
             }
         }
         journal.rewrite(durable(), end);

@@ -22,6 +22,7 @@ import java.nio.channels.FileChannel;
  */
 final class PutBatch {
     private static final int WINDOW_LENGTH = 1 << 30;
+    private static final int MIN_SAVING_PER_FRAME = LatticeFrame.LENGTH / 8;
 
     private final FrameKernels kernels;
     private final Suite suite;
@@ -131,15 +132,40 @@ final class PutBatch {
         return OffHeap.isZero(frames[index], LatticeFrame.LENGTH);
     }
 
-    /** Writes frames one after another. Frames that are adjacent in memory are written together. */
-    void write(final FileChannel channel, final long offset, final int from, final int to) throws IOException {
+    /** Returns the length of a frame without the zero pages at its end. */
+    int usedLength(final int index) {
+        return SlotPages.usedLength(frames[index]);
+    }
+
+    /** Returns whether holes would save enough space in these frames. Each hole splits the write, which takes time. */
+    boolean gainsFromHoles(final int from, final int to) {
+        int neededLength = (to - from) * MIN_SAVING_PER_FRAME;
+        for (int i = from; i < to && neededLength > 0; i++) {
+            neededLength -= LatticeFrame.LENGTH - usedLength(i);
+        }
+        return neededLength <= 0;
+    }
+
+    /**
+     * Writes frames one after another. Frames that are adjacent in memory are written together.
+     *
+     * @param lastLength bytes to write of the last frame, ≥ 0.
+     */
+    void write(final FileChannel channel, final long offset, final int from, final int to, final int lastLength)
+            throws IOException {
         int buffers = 0;
         for (int i = from, end; i < to; i = end) {
             end = i + 1;
             while (end < to && frames[end] == frames[end - 1] + LatticeFrame.LENGTH) {
                 end++;
             }
-            window(buffers++, frames[i], (end - i) * LatticeFrame.LENGTH);
+            final int length = (end - i - 1) * LatticeFrame.LENGTH + (end == to ? lastLength : LatticeFrame.LENGTH);
+            if (length > 0) {
+                window(buffers++, frames[i], length);
+            }
+        }
+        if (buffers == 0) {
+            return;
         }
         if (buffers == 1) {
             StoreFiles.write(channel, windows[0], offset);

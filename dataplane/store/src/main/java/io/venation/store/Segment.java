@@ -1,6 +1,7 @@
 package io.venation.store;
 
 import io.venation.frame.LatticeFrame;
+import io.venation.frame.OffHeap;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
@@ -24,6 +25,7 @@ final class Segment implements AutoCloseable {
     private final long framesOffset;
     private final long length;
     private final boolean isWritable;
+    private final SlotPages pages;
     private volatile FileChannel channel;
     private volatile boolean isDirty;
 
@@ -35,6 +37,7 @@ final class Segment implements AutoCloseable {
         receiptsOffset = SegmentLayout.receiptsOffset(slots);
         framesOffset = SegmentLayout.framesOffset(slots);
         length = SegmentLayout.length(slots);
+        pages = new SlotPages(isWritable ? slots : 0);
         address = channel.map(
                         isWritable ? FileChannel.MapMode.READ_WRITE : FileChannel.MapMode.READ_ONLY, 0, length, arena)
                 .address();
@@ -59,6 +62,7 @@ final class Segment implements AutoCloseable {
             final Segment segment = new Segment(path, channel, slots(header), true);
             segment.channel = channel;
             segment.isDirty = true;
+            segment.pages.onReleased(0, slots(header));
             Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
             return segment;
         } catch (final IOException e) {
@@ -141,14 +145,68 @@ final class Segment implements AutoCloseable {
         return address + frameOffset(slot);
     }
 
+    /**
+     * Copies a digest and a receipt to a slot, and marks the segment for the next force.
+     *
+     * <p>Linux can cache the end of the tables and the first frames as one unit. A write through the mapping then needs
+     * space for all holes in that unit, and fails on a full disk. A {@code write} needs only its own, allocated page.
+     */
+    void describe(final int slot, final long digest, final long receipt) {
+        try {
+            OffHeap.copy(digest, digest(slot), SegmentLayout.DIGEST_LENGTH);
+            OffHeap.copyMapped(receipt, receipt(slot), SegmentLayout.RECEIPT_LENGTH); // throws for both copies
+        } catch (final InternalError fault) {
+            describeWithWrite(slot, digest, receipt, fault);
+        }
+        markDirty();
+    }
+
+    private void describeWithWrite(final int slot, final long digest, final long receipt, final InternalError fault) {
+        try {
+            if (channel().size() < length) {
+                throw fault; // a write would hide that the file was truncated
+            }
+            StoreFiles.write(channel(), OffHeap.buffer(digest, SegmentLayout.DIGEST_LENGTH), digest(slot) - address);
+            StoreFiles.write(channel(), OffHeap.buffer(receipt, SegmentLayout.RECEIPT_LENGTH), receipt(slot) - address);
+        } catch (final IOException e) {
+            fault.addSuppressed(e); // callers take an IOException to mean that nothing has changed
+            throw fault;
+        }
+    }
+
     /** Returns the offset of a frame in the file. */
     long frameOffset(final int slot) {
         return framesOffset + (long) slot * LatticeFrame.LENGTH;
     }
 
-    /** Writes frames of a put to consecutive slots. */
-    void writeFrames(final int slot, final PutBatch frames, final int from, final int to) throws IOException {
-        frames.write(channel(), framesOffset + (long) slot * LatticeFrame.LENGTH, from, to);
+    /**
+     * Writes frames of a put to consecutive slots.
+     *
+     * @param freeCount   number of consecutive free slots that start at {@code slot}, at least one for each frame.
+     * @param allowsHoles whether the zero pages at the end of a frame may be omitted.
+     */
+    void writeFrames(
+            final int slot,
+            final int freeCount,
+            final PutBatch frames,
+            final int from,
+            final int to,
+            final boolean allowsHoles)
+            throws IOException {
+        final boolean hasHoles = allowsHoles && frames.gainsFromHoles(from, to);
+        boolean canRelease = true;
+        for (int i = from, first = from; i < to; i++) {
+            final int target = slot + i - from;
+            final int usedLength = hasHoles ? frames.usedLength(i) : LatticeFrame.LENGTH;
+            if (usedLength < LatticeFrame.LENGTH && canRelease && !pages.isKnown(target)) {
+                canRelease = release(target, slot + freeCount - target);
+            }
+            final int writeLength = pages.cover(target, usedLength);
+            if (writeLength < LatticeFrame.LENGTH || i == to - 1) {
+                frames.write(channel(), frameOffset(slot + first - from), first, i + 1, writeLength);
+                first = i + 1;
+            }
+        }
     }
 
     /**
@@ -161,8 +219,11 @@ final class Segment implements AutoCloseable {
 
     /** Frees the disk space of the frames in consecutive slots. They then read as zeroes. Returns false if the file system cannot do that. */
     boolean release(final int slot, final int count) {
-        return FileHole.punch(
-                path, framesOffset + (long) slot * LatticeFrame.LENGTH, (long) count * LatticeFrame.LENGTH);
+        final boolean isReleased = FileHole.punch(path, frameOffset(slot), (long) count * LatticeFrame.LENGTH);
+        if (isReleased) {
+            pages.onReleased(slot, count);
+        }
+        return isReleased;
     }
 
     /** Marks the segment for the next force. Call this after every write and before the position is published. */
@@ -199,8 +260,12 @@ final class Segment implements AutoCloseable {
         StoreFiles.rewrite(channel(), 0, framesOffset);
     }
 
-    void rewriteFrame(final int slot) throws IOException {
-        StoreFiles.rewrite(channel(), framesOffset + (long) slot * LatticeFrame.LENGTH, LatticeFrame.LENGTH);
+    /** Writes a frame again. Its zero pages become a hole, which needs no space and replaces any old bytes on the disk. */
+    void rewriteFrame(final int slot, final boolean allowsHoles) throws IOException {
+        final int usedLength = allowsHoles ? SlotPages.usedLength(frame(slot)) : LatticeFrame.LENGTH;
+        final boolean hasHole = usedLength < LatticeFrame.LENGTH
+                && FileHole.punch(path, frameOffset(slot) + usedLength, LatticeFrame.LENGTH - usedLength);
+        StoreFiles.rewrite(channel(), frameOffset(slot), hasHole ? usedLength : LatticeFrame.LENGTH);
     }
 
     @Override

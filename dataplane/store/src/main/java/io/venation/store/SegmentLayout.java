@@ -21,7 +21,8 @@ import io.venation.receipt.ReceiptLayout;
  *
  * <p>{@link Segments} computes the segment of a slot. Digest and receipt of a free slot are zero. Header, digests and
  * receipts are allocated by writing zeroes, and then written through the mapping. Frames are written with {@code write}
- * and only read through the mapping. A full disk therefore causes an error of the write and never a SIGBUS.
+ * and only read through the mapping. A full disk therefore causes an error of the write and never a SIGBUS. The zero
+ * pages at the end of a frame stay holes if {@link HoleProbe} allows that.
  */
 final class SegmentLayout {
     static final int DIGEST_LENGTH = ReceiptLayout.DIGEST_LENGTH;

@@ -5,6 +5,7 @@ import io.venation.frame.OffHeap;
 import io.venation.receipt.ReceiptLayout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -15,9 +16,13 @@ import java.util.Arrays;
  * <p>The owner's thread adds segments. {@link #force} may run on another one.
  */
 final class Segments implements AutoCloseable {
+    private static final long NO_RECEIPT =
+            Arena.global().allocate(SegmentLayout.RECEIPT_LENGTH, Long.BYTES).address();
+
     private final Path directory;
     private final StoreHeader header;
     private final boolean isWritable;
+    private final boolean allowsHoles;
     private final int slots;
     private final int shift;
     private final int largeSlots;
@@ -30,10 +35,16 @@ final class Segments implements AutoCloseable {
         this.directory = directory;
         this.header = header;
         this.isWritable = isWritable;
+        allowsHoles = isWritable && HoleProbe.allowsHoles(directory);
         slots = header.segmentSlots();
         shift = Integer.numberOfTrailingZeros(slots);
         largeSlots = slots * SegmentLayout.SMALL_SEGMENTS;
         largeShift = Integer.numberOfTrailingZeros(largeSlots);
+    }
+
+    /** Returns whether the writer may leave holes in stored frames. */
+    boolean allowsHoles() {
+        return allowsHoles;
     }
 
     int count() {
@@ -127,16 +138,12 @@ final class Segments implements AutoCloseable {
 
     /** Writes the receipt of a frame, and the digest that it contains, to the frame's slot. */
     void describe(final long slot, final long receipt) {
-        Digests.copy(receipt + ReceiptLayout.DIGEST_OFFSET, digest(slot));
-        OffHeap.copy(receipt, receipt(slot), SegmentLayout.RECEIPT_LENGTH);
-        of(slot).markDirty();
+        of(slot).describe(within(slot), receipt + ReceiptLayout.DIGEST_OFFSET, receipt);
     }
 
     /** Removes the digest and the receipt of a slot. */
     void clear(final long slot) {
-        OffHeap.zero(digest(slot), Digests.LENGTH);
-        OffHeap.zero(receipt(slot), SegmentLayout.RECEIPT_LENGTH);
-        of(slot).markDirty();
+        describe(slot, NO_RECEIPT);
     }
 
     /**

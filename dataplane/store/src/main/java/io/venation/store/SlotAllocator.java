@@ -72,7 +72,10 @@ final class SlotAllocator {
             for (int from = 0, to; from < count; from = to) {
                 to = runEnd(from, count);
                 if (!isSparse || !frames.isZero(from)) {
-                    segments.of(slots[from]).writeFrames(segments.within(slots[from]), frames, from, to);
+                    final long slot = slots[from];
+                    final int freeCount = slot < state.slotCount ? to - from : segments.left(slot);
+                    segments.of(slot)
+                            .writeFrames(segments.within(slot), freeCount, frames, from, to, segments.allowsHoles());
                 }
             }
         } catch (final IOException e) {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A small file system in memory. Only root can mount one. */
+/** A small file system. Only root can mount one. */
 public final class SmallDisk implements AutoCloseable {
     private static final int BLOCK_LENGTH = 4_096;
 
@@ -20,11 +20,18 @@ public final class SmallDisk implements AutoCloseable {
         return mount(directory.toString(), "size=" + size) ? new SmallDisk(directory) : null;
     }
 
+    /** Mounts ext4 from a new image beside the directory. Returns null if this user or this system cannot. */
+    static SmallDisk mountExt4(final Path directory, final String size) throws IOException {
+        Files.createDirectories(directory);
+        final String script = "mkfs.ext4 -q -b 4096 -m 0 \"$0.img\" $1 && mount -o loop \"$0.img\" \"$0\"";
+        return run("sh", "-c", script, directory.toString(), size) ? new SmallDisk(directory) : null;
+    }
+
     private static boolean mount(final String directory, final String options) throws IOException {
         return run("mount", "-t", "tmpfs", "-o", options, "tmpfs", directory);
     }
 
-    private static boolean run(final String... command) throws IOException {
+    static boolean run(final String... command) throws IOException {
         try {
             return new ProcessBuilder(command).redirectErrorStream(true).start().waitFor() == 0;
         } catch (final InterruptedException e) {
