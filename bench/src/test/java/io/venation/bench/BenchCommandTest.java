@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.venation.bench.internal.wan.EmulatedLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -42,6 +43,7 @@ final class BenchCommandTest {
     @ValueSource(
             strings = {
                 "replicate --rounds 0",
+                "replicate --files 0",
                 "cut --writes 50001",
                 "monitoring --rounds 0",
                 "messages --sizes 15",
@@ -65,6 +67,17 @@ final class BenchCommandTest {
     })
     void shouldPrintRowsOfFiles(final String benchmark, final int rowCount) throws IOException, InterruptedException {
         assertRows(rowCount, benchmark, "--dir", directory.toString());
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldCompareCopiesWithRsync() throws IOException, InterruptedException {
+        final int variantCount = EmulatedLine.isCommand("rsync") ? 2 : 1;
+        assertRows(
+                variantCount + 1,
+                "replicate --parts first-copy,store-size --files 20 --insertion-mb 1 --rounds 1",
+                "--dir",
+                directory.toString());
     }
 
     /**

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
  * @param lib      folder with its jars, or null for those of this JVM.
  * @param launcher its script, or null to start commands with the options of this JVM.
  */
-record Build(String name, Path lib, Path launcher) {
-    static Build current() {
+public record Build(String name, Path lib, Path launcher) {
+    public static Build current() {
         final String launcher = System.getProperty("venation.launcher");
         return new Build(Figures.VENATION, null, launcher == null ? null : Path.of(launcher));
     }
@@ -39,7 +39,7 @@ record Build(String name, Path lib, Path launcher) {
         return launcher;
     }
 
-    List<String> venation(final String... arguments) {
+    public List<String> venation(final String... arguments) {
         return launcher == null
                 ? java("io.venation.cli.VenationMain", List.of(), arguments)
                 : Stream.concat(Stream.of(launcher.toString()), Stream.of(arguments))

@@ -103,6 +103,11 @@ public final class Machine {
         run("sync");
     }
 
+    /** Returns the disk space of a file tree. */
+    public static long diskBytes(final Path directory) throws IOException, InterruptedException {
+        return 1_024 * Long.parseLong(run("du", "-sk", directory.toString()).split("\\s", 2)[0]);
+    }
+
     /** Writes a file of random bytes. */
     public static void writeRandom(final Path file, final int mebibytes, final SplittableRandom random)
             throws IOException {

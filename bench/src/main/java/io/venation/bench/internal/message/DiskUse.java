@@ -46,8 +46,8 @@ final class DiskUse {
 
     /** Deletes a directory, and returns the bytes that become free. */
     private static long delete(final Path directory) throws IOException, InterruptedException {
-        final String usage = Machine.run("du", "-sk", directory.toString());
+        final long bytes = Machine.diskBytes(directory);
         IoUtil.delete(directory.toFile(), false);
-        return 1_024 * Long.parseLong(usage.split("\\s", 2)[0]);
+        return bytes;
     }
 }

@@ -1,15 +1,21 @@
 package io.venation.bench.internal.store;
 
+import io.venation.bench.internal.lan.Build;
 import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.measure.ClassCaches;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.Spread;
+import io.venation.bench.internal.wan.EmulatedLine;
+import io.venation.cli.Console;
 import io.venation.cli.Interruption;
 import io.venation.cli.VenationCommand;
 import io.venation.nativehash.ProcessDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import picocli.CommandLine.Command;
@@ -18,18 +24,60 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Compares a verified copy of a file with {@code cp} and {@code sync}: {@code venation bench replicate}. */
+/** Compares verified copies with {@code cp} and {@code rsync}: {@code venation bench replicate}. */
 @Command(
         name = "replicate",
-        description = "Compare `venation replicate` over IPC with cp + sync, for one cached file.",
+        description = "Compare `venation replicate` over IPC with cp and rsync, for cached files.",
         footer = {
             "",
-            "Each round runs both and prints their times and the ratio. The time of replicate is the time that it reports, "
-                    + "without the start of the JVM."
+            "Parts:",
+            "  file        time for one large file, and that of cp + sync",
+            "  first-copy  time for small files, and that of rsync -a + sync",
+            "  unchanged   time of --incremental without changes, and that of rsync -a",
+            "  insertion   bytes sent after one byte is inserted, and those of rsync",
+            "  store-size  disk space of small files in a store, and at their source",
+            "",
+            "The part `file` uses the time that replicate reports, without the start of the JVM. The other times are those of "
+                    + "whole commands."
         })
 public final class BenchReplicateCommand implements VenationCommand {
+    private enum Part {
+        FILE,
+        FIRST_COPY,
+        UNCHANGED,
+        INSERTION,
+        STORE_SIZE;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
     @Spec
     private CommandSpec spec;
+
+    @Option(
+            names = "--parts",
+            paramLabel = "PART",
+            split = ",",
+            defaultValue = "file",
+            description = "Parts to run (default: ${DEFAULT-VALUE}).")
+    private List<Part> parts;
+
+    @Option(
+            names = "--files",
+            paramLabel = "N",
+            defaultValue = "100000",
+            description = "Small files, of " + SmallFiles.FILE_LENGTH + " bytes each (default ${DEFAULT-VALUE}).")
+    private int fileCount;
+
+    @Option(
+            names = "--insertion-mb",
+            paramLabel = "N",
+            defaultValue = "1000",
+            description = "Size of the file in the part `insertion` (default ${DEFAULT-VALUE} MB).")
+    private int insertionMegabytes;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Folder for the files (default: the temporary folder).")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
@@ -38,7 +86,7 @@ public final class BenchReplicateCommand implements VenationCommand {
             names = "--mib",
             paramLabel = "N",
             defaultValue = "4096",
-            description = "Size of the file (default ${DEFAULT-VALUE} MiB).")
+            description = "Size of the file in the part `file` (default ${DEFAULT-VALUE} MiB).")
     private int mebibytes;
 
     @Option(
@@ -56,36 +104,74 @@ public final class BenchReplicateCommand implements VenationCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (rounds < 1 || mebibytes < 1) {
-            throw new ParameterException(spec.commandLine(), "--rounds and --mib must be at least 1");
+        if (rounds < 1 || mebibytes < 1 || fileCount < 1 || insertionMegabytes < 1) {
+            throw new ParameterException(
+                    spec.commandLine(), "--rounds, --mib, --files and --insertion-mb must be at least 1");
+        }
+        if (parts.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--parts must name at least one part");
         }
         final BenchOutput output = new BenchOutput(spec, json);
         Interruption.defer();
         try (ProcessDirectory folder = ProcessDirectory.create(directory)) {
-            final Path source = folder.path().resolve("source");
-            final Path target = folder.path().resolve("target");
-            Machine.writeRandom(source, mebibytes, new SplittableRandom(12_288));
-            final double[] copySeconds = new double[rounds];
-            final double[] replicateSeconds = new double[rounds];
             output.line("%s", Machine.describe());
-            for (int round = 0; round < rounds; round++) {
-                clear(target);
-                final long startNs = System.nanoTime();
-                Machine.run("cp", source.toString(), target.toString());
-                Machine.run("sync", target.toString());
-                copySeconds[round] = (System.nanoTime() - startNs) / 1e9;
-                clear(target);
-                replicateSeconds[round] = replicate(source, target);
-                output.line(
-                        "round %d: cp + sync %.3f s, replicate %.3f s, ratio %.3f",
-                        round + 1,
-                        copySeconds[round],
-                        replicateSeconds[round],
-                        replicateSeconds[round] / copySeconds[round]);
+            final RsyncComparison comparison =
+                    new RsyncComparison(folder.path(), fileCount, rounds, findRsync(), output);
+            final Path launcher = Build.current().launcher();
+            if (launcher != null && timesWholeCommands()) {
+                ClassCaches.await(Console.of(spec), List.of(launcher));
             }
-            report(output, copySeconds, replicateSeconds);
+            for (final Part part : EnumSet.copyOf(parts)) {
+                switch (part) {
+                    case FILE -> copyFile(folder.path(), output);
+                    case FIRST_COPY -> comparison.firstCopy();
+                    case UNCHANGED -> comparison.unchanged();
+                    case INSERTION -> comparison.insertion(insertionMegabytes * 1_000_000L);
+                    case STORE_SIZE -> comparison.storeSize();
+                }
+            }
+            output.finish();
         }
         return 0;
+    }
+
+    private boolean timesWholeCommands() {
+        return parts.contains(Part.FIRST_COPY) || parts.contains(Part.UNCHANGED);
+    }
+
+    /** Returns whether rsync is installed. Prints a note if a part runs without it. */
+    private boolean findRsync() {
+        final boolean hasRsync = EmulatedLine.isCommand("rsync");
+        if (!hasRsync && (timesWholeCommands() || parts.contains(Part.INSERTION))) {
+            Console.of(spec).error("skipped rsync: it is not installed (Debian: apt install rsync)");
+        }
+        return hasRsync;
+    }
+
+    private void copyFile(final Path folder, final BenchOutput output) throws IOException, InterruptedException {
+        final Path source = folder.resolve("source");
+        final Path target = folder.resolve("target");
+        Machine.writeRandom(source, mebibytes, new SplittableRandom(12_288));
+        final double[] copySeconds = new double[rounds];
+        final double[] replicateSeconds = new double[rounds];
+        for (int round = 0; round < rounds; round++) {
+            clear(target);
+            final long startNs = System.nanoTime();
+            Machine.run("cp", source.toString(), target.toString());
+            Machine.run("sync", target.toString());
+            copySeconds[round] = (System.nanoTime() - startNs) / 1e9;
+            clear(target);
+            replicateSeconds[round] = replicate(source, target);
+            output.line(
+                    "round %d: cp + sync %.3f s, replicate %.3f s, ratio %.3f",
+                    round + 1,
+                    copySeconds[round],
+                    replicateSeconds[round],
+                    replicateSeconds[round] / copySeconds[round]);
+        }
+        report(output, copySeconds, replicateSeconds);
+        Files.delete(source);
+        Files.delete(target);
     }
 
     private static void clear(final Path target) throws IOException, InterruptedException {
@@ -110,13 +196,10 @@ public final class BenchReplicateCommand implements VenationCommand {
                 Spread.of(copySeconds).median(),
                 Spread.of(replicateSeconds).median(),
                 ratio);
-        output.finish();
     }
 
     private static void putTimes(final Map<String, Object> row, final double bytes, final double[] seconds) {
-        row.put("seconds", Spread.of(seconds).median());
-        row.put("seconds_min", Arrays.stream(seconds).min().orElseThrow());
-        row.put("seconds_max", Arrays.stream(seconds).max().orElseThrow());
+        RsyncComparison.putTimes(row, seconds);
         row.put("gb_per_s", bytes / Spread.of(seconds).median() / 1e9);
     }
 }

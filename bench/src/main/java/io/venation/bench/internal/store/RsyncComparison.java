@@ -1,0 +1,217 @@
+package io.venation.bench.internal.store;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import io.venation.bench.internal.lan.Build;
+import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.measure.Check;
+import io.venation.bench.internal.measure.Machine;
+import io.venation.bench.internal.measure.RandomFile;
+import io.venation.bench.internal.measure.Spread;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.Channels;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Measures whole commands of Venation in turns with rsync, and checks their copies. One thread. */
+final class RsyncComparison {
+    private static final Pattern RSYNC_SENT = Pattern.compile("Total bytes sent: (\\d+)");
+
+    private final Path folder;
+    private final SmallFiles files;
+    private final int rounds;
+    private final boolean hasRsync;
+    private final BenchOutput output;
+
+    @FunctionalInterface
+    private interface Turn {
+        void run(int round) throws IOException, InterruptedException;
+    }
+
+    RsyncComparison(
+            final Path folder,
+            final int fileCount,
+            final int rounds,
+            final boolean hasRsync,
+            final BenchOutput output) {
+        this.folder = folder.toAbsolutePath(); // rsync takes a relative name with a colon for a host
+        this.rounds = rounds;
+        this.hasRsync = hasRsync;
+        this.output = output;
+        files = new SmallFiles(this.folder.resolve("small"), fileCount);
+    }
+
+    /** Each round has new targets, because ext4 creates files slowly soon after a deletion. */
+    void firstCopy() throws IOException, InterruptedException {
+        final Path source = files.directory();
+        compare("first-copy", "rsync+sync", round -> venation("replicate", source, ownCopy(round)), round -> {
+            rsync(source, peerCopy(round));
+            Machine.settle();
+        });
+        for (int round = 0; round < rounds; round++) {
+            checkCopies(round);
+        }
+    }
+
+    void unchanged() throws IOException, InterruptedException {
+        final Path source = files.directory();
+        final Turn own = _ -> venation("replicate", "--incremental", source, ownCopy(0));
+        final Turn peer = _ -> rsync(source, peerCopy(0));
+        own.run(0);
+        if (hasRsync) {
+            peer.run(0);
+        }
+        compare("unchanged", "rsync", own, peer);
+        checkCopies(0);
+    }
+
+    /** Runs once, because the number of bytes does not depend on the machine. */
+    void insertion(final long length) throws IOException, InterruptedException {
+        final Path source = Files.createDirectory(folder.resolve("large"));
+        final Path own = folder.resolve("large-venation");
+        final Path peer = folder.resolve("large-rsync");
+        final Path file = RandomFile.write(source.resolve("file"), length);
+        venation("replicate", "--incremental", source, own);
+        if (hasRsync) {
+            rsync(source, peer);
+        }
+        insertByte(own.resolve("file"), file, length / 2);
+        final Object sent = venation("replicate", "--incremental", source, own).get("sent_bytes");
+        Check.that(sent instanceof Number, "replicate did not report sent_bytes");
+        reportInsertion("replicate", file, own, ((Number) sent).longValue());
+        if (hasRsync) {
+            final Matcher stats = RSYNC_SENT.matcher(
+                    Machine.run("rsync", "-a", "--no-whole-file", "--stats", "--no-h", source + "/", peer.toString()));
+            Check.that(stats.find(), "rsync --stats did not report the bytes sent");
+            reportInsertion("peer:rsync", file, peer, Long.parseLong(stats.group(1)));
+        }
+        Files.delete(file);
+    }
+
+    /** Runs once, as {@link #insertion} does. */
+    void storeSize() throws IOException, InterruptedException {
+        final Path source = files.directory();
+        final Path store = folder.resolve("store");
+        final Path restored = folder.resolve("restored");
+        final Object root = venation("store", "put", source, "--store", store).get("root");
+        venation("store", "get", root, restored, "--store", store);
+        files.check(restored);
+        Machine.settle();
+        final long sourceBytes = Machine.diskBytes(source);
+        final long storeBytes = Machine.diskBytes(store);
+        final double ratio = (double) storeBytes / sourceBytes;
+        final Map<String, Object> row = output.row("store-size", "store");
+        row.put("files", files.count());
+        row.put("source_bytes", sourceBytes);
+        row.put("store_bytes", storeBytes);
+        row.put("ratio", Spread.finite(ratio));
+        output.line(
+                "store-size, %,d files: source %,d bytes, store %,d bytes, ratio %.3f",
+                files.count(), sourceBytes, storeBytes, ratio);
+    }
+
+    private void compare(final String part, final String peerName, final Turn own, final Turn peer)
+            throws IOException, InterruptedException {
+        final double[] ownSeconds = new double[rounds];
+        final double[] peerSeconds = new double[rounds];
+        for (int round = 0; round < rounds; round++) {
+            final boolean isPeerFirst = round % 2 == 1;
+            if (hasRsync && isPeerFirst) {
+                peerSeconds[round] = seconds(peer, round);
+            }
+            ownSeconds[round] = seconds(own, round);
+            if (hasRsync && !isPeerFirst) {
+                peerSeconds[round] = seconds(peer, round);
+            }
+            printTimes(part + ", round " + (round + 1), ownSeconds[round], peerName, peerSeconds[round]);
+        }
+        final double ownMedian = Spread.of(ownSeconds).median();
+        final double peerMedian = Spread.of(peerSeconds).median();
+        printTimes(part + ", median of " + rounds, ownMedian, peerName, peerMedian);
+        final Map<String, Object> row = putTimes(output.row(part, "replicate"), ownSeconds);
+        row.put("files", files.count());
+        if (hasRsync) {
+            row.put("ratio", ownMedian / peerMedian);
+            putTimes(output.row(part, "peer:" + peerName), peerSeconds).put("files", files.count());
+        }
+    }
+
+    private static double seconds(final Turn turn, final int round) throws IOException, InterruptedException {
+        Machine.settle();
+        final long startNs = System.nanoTime();
+        turn.run(round);
+        return (System.nanoTime() - startNs) / 1e9;
+    }
+
+    private void printTimes(final String label, final double own, final String peerName, final double peer) {
+        if (hasRsync) {
+            output.line("%s: %s %.3f s, replicate %.3f s, ratio %.3f", label, peerName, peer, own, own / peer);
+        } else {
+            output.line("%s: replicate %.3f s", label, own);
+        }
+    }
+
+    /** Adds the median and the extremes to a row, and returns the row. */
+    static Map<String, Object> putTimes(final Map<String, Object> row, final double[] seconds) {
+        row.put("seconds", Spread.of(seconds).median());
+        row.put("seconds_min", Arrays.stream(seconds).min().orElseThrow());
+        row.put("seconds_max", Arrays.stream(seconds).max().orElseThrow());
+        return row;
+    }
+
+    /** Inserts a byte into a file. The rest comes from an equal file. */
+    private static void insertByte(final Path equal, final Path file, final long offset) throws IOException {
+        SmallFiles.checkFile(file, equal);
+        try (var in = Files.newInputStream(equal);
+                RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+            in.skipNBytes(offset);
+            out.seek(offset);
+            out.write(1);
+            in.transferTo(Channels.newOutputStream(out.getChannel()));
+        }
+    }
+
+    private void reportInsertion(final String variant, final Path file, final Path target, final long sentBytes)
+            throws IOException {
+        final Path copy = target.resolve(file.getFileName());
+        SmallFiles.checkFile(file, copy);
+        Files.delete(copy);
+        final long length = Files.size(file);
+        final double percent = 100.0 * sentBytes / length;
+        final Map<String, Object> row = output.row("insertion", variant);
+        row.put("file_bytes", length);
+        row.put("sent_bytes", sentBytes);
+        row.put("sent_percent", percent);
+        output.line("insertion: %s sent %,d of %,d bytes, %.4f %%", variant, sentBytes, length, percent);
+    }
+
+    private void checkCopies(final int round) throws IOException {
+        files.check(ownCopy(round));
+        if (hasRsync) {
+            files.check(peerCopy(round));
+        }
+    }
+
+    private Path ownCopy(final int round) {
+        return folder.resolve("venation-" + round);
+    }
+
+    private Path peerCopy(final int round) {
+        return folder.resolve("rsync-" + round);
+    }
+
+    private static void rsync(final Path source, final Path target) throws IOException, InterruptedException {
+        Machine.run("rsync", "-a", source + "/", target.toString());
+    }
+
+    private static Map<String, Object> venation(final Object... words) throws IOException, InterruptedException {
+        final String[] arguments = Stream.concat(Stream.of(words).map(Object::toString), Stream.of("--json"))
+                .toArray(String[]::new);
+        return JSON.std.mapFrom(Machine.run(Build.current().venation(arguments).toArray(String[]::new)));
+    }
+}
