@@ -24,13 +24,6 @@
     <dependency>
       <groupId>io.venation</groupId>
       <artifactId>tuning</artifactId>
-      <exclusions>
-        <!-- dataplane contains its classes -->
-        <exclusion>
-          <groupId>io.venation</groupId>
-          <artifactId>dataplane-core</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.aeron</groupId>

@@ -12,9 +12,5 @@
   <description>Host facts and channel arithmetic</description>
 
   <dependencies>
-    <dependency>
-      <groupId>io.venation</groupId>
-      <artifactId>dataplane-core</artifactId>
-    </dependency>
   </dependencies>
 </project>

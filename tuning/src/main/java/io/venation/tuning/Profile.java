@@ -1,7 +1,7 @@
 package io.venation.tuning;
 
-import io.venation.internal.TypedText;
 import io.venation.tuning.internal.Setting;
+import io.venation.tuning.internal.TypedText;
 import io.venation.tuning.internal.Units;
 import io.venation.tuning.internal.UserDirectory;
 import java.io.IOException;

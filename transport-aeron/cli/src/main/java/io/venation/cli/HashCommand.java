@@ -11,7 +11,7 @@ import io.venation.cli.internal.option.SuiteName;
 import io.venation.hashing.Blake3;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
-import io.venation.internal.TypedText;
+import io.venation.tuning.internal.TypedText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.venation.security;
 
-import io.venation.internal.TypedText;
+import io.venation.tuning.internal.TypedText;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;

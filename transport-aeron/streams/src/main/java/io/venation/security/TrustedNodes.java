@@ -1,6 +1,6 @@
 package io.venation.security;
 
-import io.venation.internal.TypedText;
+import io.venation.tuning.internal.TypedText;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.venation.tuning.internal;
 
-import io.venation.internal.TypedText;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;

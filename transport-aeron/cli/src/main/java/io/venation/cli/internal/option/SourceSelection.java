@@ -5,7 +5,7 @@ import io.venation.cli.RawText;
 import io.venation.cli.internal.text.OsError;
 import io.venation.file.Excludes;
 import io.venation.file.SourceOptions;
-import io.venation.internal.TypedText;
+import io.venation.tuning.internal.TypedText;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.file.Path;

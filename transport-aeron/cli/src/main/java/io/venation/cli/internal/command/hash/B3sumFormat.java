@@ -5,7 +5,7 @@ import io.venation.cli.RawText;
 import io.venation.cli.internal.process.Terminal;
 import io.venation.cli.internal.text.OsError;
 import io.venation.hashing.Blake3;
-import io.venation.internal.TypedText;
+import io.venation.tuning.internal.TypedText;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.HexFormat;

@@ -3,7 +3,7 @@ package io.venation.cli.internal.command.hash;
 import io.venation.cli.Console;
 import io.venation.cli.RawText;
 import io.venation.cli.internal.process.Terminal;
-import io.venation.internal.TypedText;
+import io.venation.tuning.internal.TypedText;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.file.Files;

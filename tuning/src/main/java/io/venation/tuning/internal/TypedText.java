@@ -1,4 +1,4 @@
-package io.venation.internal;
+package io.venation.tuning.internal;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
