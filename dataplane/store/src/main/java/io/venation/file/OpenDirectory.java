@@ -15,8 +15,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -227,21 +225,19 @@ public final class OpenDirectory implements AutoCloseable {
         Files.setAttribute(place, MODE, mode);
     }
 
-    /**
-     * Lists the directory.
-     *
-     * @return its names, in byte order.
-     * @throws IOException if it cannot be read.
-     */
-    List<Path> names() throws IOException {
-        final List<Path> names = new ArrayList<>();
+    interface NameVisitor {
+        void visit(Path name) throws IOException;
+    }
+
+    /** Lists the directory in any order, without holding its names in memory. */
+    void forEachName(final NameVisitor visitor) throws IOException {
         try (DirectoryStream<Path> stream = Files.newDirectoryStream(place)) {
-            stream.forEach(entry -> names.add(entry.getFileName()));
+            for (final Path entry : stream) {
+                visitor.visit(entry.getFileName());
+            }
         } catch (final DirectoryIteratorException e) {
             throw e.getCause();
         }
-        names.sort(null);
-        return names;
     }
 
     @Override

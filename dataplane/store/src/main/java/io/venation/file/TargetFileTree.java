@@ -50,6 +50,7 @@ public final class TargetFileTree implements AutoCloseable {
     private final TargetFinisher finisher;
     private final Set<ByteBuffer> failedDirectories = new HashSet<>();
     private SurplusEntries surplus;
+    private BackgroundSync lastSync;
     /** Permissions of the root before it was made writable, or {@link DirectoryModes#WRITABLE}. */
     private int rootMode;
 
@@ -411,15 +412,19 @@ public final class TargetFileTree implements AutoCloseable {
         if (surplus == null && isScanComplete && entries.deletes()) {
             surplus = new SurplusEntries(root, entries, false);
         }
-        if (!isFinished && (surplus == null || surplus.step()) && finisher.step()) {
-            volumes.sync();
-            try (FileChannel channel = FileChannel.open(root.place(), StandardOpenOption.READ)) {
-                channel.force(true);
-            }
-            entries.saveIndex();
-            isFinished = true;
+        if (lastSync == null && (surplus == null || surplus.step()) && finisher.step()) {
+            lastSync = new BackgroundSync(this::sync);
         }
+        isFinished = lastSync != null && lastSync.isDone();
         return isFinished;
+    }
+
+    private void sync() throws IOException {
+        volumes.sync();
+        try (FileChannel channel = FileChannel.open(root.place(), StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+        entries.saveIndex();
     }
 
     /** Closes the directories. Read-only directories without new permissions get their original ones back. */
@@ -430,7 +435,7 @@ public final class TargetFileTree implements AutoCloseable {
         }
         isClosed = true;
         try {
-            CloseHelper.close(surplus);
+            CloseHelper.closeAll(lastSync, surplus);
             finisher.close();
             if (rootMode != DirectoryModes.WRITABLE && !(isFinished && isRootDeferred)) {
                 root.setMode(rootMode);

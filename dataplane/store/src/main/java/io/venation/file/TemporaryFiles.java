@@ -155,12 +155,12 @@ public final class TemporaryFiles implements AutoCloseable {
      */
     public static void removeAbandoned(final Path directory) {
         try (OpenDirectory root = OpenDirectory.at(directory)) {
-            for (final Path name : root.names()) {
+            root.forEachName(name -> {
                 final Matcher matcher = RECORD_NAME.matcher(name.toString());
                 if (matcher.matches() && !IN_USE.contains(matcher.group(1))) {
                     removeAbandoned(root, root.place(name), matcher.group(1));
                 }
-            }
+            });
         } catch (final IOException e) {
             // the directory does not exist or is not readable
         }
@@ -194,7 +194,7 @@ public final class TemporaryFiles implements AutoCloseable {
 
     private static void remove(final OpenDirectory directory, final String prefix, final boolean isDeep)
             throws IOException {
-        for (final Path name : directory.names()) {
+        directory.forEachName(name -> {
             final Path place = directory.place(name);
             final String text = name.toString();
             if (text.startsWith(prefix)) {
@@ -208,6 +208,6 @@ public final class TemporaryFiles implements AutoCloseable {
                     // the writer had no permission either
                 }
             }
-        }
+        });
     }
 }
