@@ -1,5 +1,10 @@
 package io.venation.file;
 
+import static io.venation.file.EntryStates.hasOwner;
+import static io.venation.file.EntryStates.isDirectory;
+import static io.venation.file.EntryStates.isFile;
+import static io.venation.file.EntryStates.isSameFile;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -78,16 +83,16 @@ final class CopiedEntries {
         return Fingerprint.of(seed, relative);
     }
 
-    private long key(final TargetState state) {
+    private long key(final EntryState state) {
         return Fingerprint.add(Fingerprint.add(~seed, state.device()), state.inode()) | 1;
     }
 
     /** Protects an entry and its contents from deletion. {@code state} can be null. */
-    void keep(final byte[] relative, final TargetState state) {
+    void keep(final byte[] relative, final EntryState state) {
         if (deletes()) {
             kept.add(key(relative));
             listed.remove(key(relative));
-            if (state != null && (state.isDirectory() || state.linkCount() == 1)) {
+            if (state != null && (isDirectory(state) || state.linkCount() == 1)) {
                 kept.add(key(state));
             }
         }
@@ -104,7 +109,7 @@ final class CopiedEntries {
         return kept.contains(key(relative));
     }
 
-    boolean isKept(final TargetState state) {
+    boolean isKept(final EntryState state) {
         return kept.contains(key(state));
     }
 
@@ -112,11 +117,11 @@ final class CopiedEntries {
         return listed.contains(key(relative));
     }
 
-    boolean keepIfUnchanged(final byte[] relative, final byte[] stamp, final Owner owner, final TargetState state) {
+    boolean keepIfUnchanged(final byte[] relative, final byte[] stamp, final Owner owner, final EntryState state) {
         if (index == null
                 || state == null
-                || !state.isFile()
-                || !state.hasOwner(owner)
+                || !isFile(state)
+                || !hasOwner(state, owner)
                 || !index.confirm(relative, stamp, state)) {
             return false;
         }
@@ -125,7 +130,7 @@ final class CopiedEntries {
     }
 
     /** Records a verified file. {@code stamp} and {@code state} can be null. */
-    void onFile(final byte[] relative, final byte[] stamp, final TargetState state, final boolean wasEqual) {
+    void onFile(final byte[] relative, final byte[] stamp, final EntryState state, final boolean wasEqual) {
         equalCount += wasEqual ? 1 : 0;
         keep(relative, state);
         if (state != null && options.hasHardLinks) {
@@ -140,19 +145,19 @@ final class CopiedEntries {
         return equalCount;
     }
 
-    boolean isVerified(final byte[] relative, final TargetState state) {
-        return state != null && state.isFile() && verified.get(key(relative)) == key(state);
+    boolean isVerified(final byte[] relative, final EntryState state) {
+        return state != null && isFile(state) && verified.get(key(relative)) == key(state);
     }
 
     /** Records the change time that a file got from a new hard link. */
-    void onLinked(final byte[] relative, final TargetState before, final TargetState after) {
-        if (index != null && before.isSameFile(after)) {
+    void onLinked(final byte[] relative, final EntryState before, final EntryState after) {
+        if (index != null && isSameFile(before, after)) {
             index.update(relative, before, after);
         }
     }
 
     /** Returns whether an earlier run has made a directory durable in this state. */
-    boolean isDurable(final byte[] relative, final TargetState state) {
+    boolean isDurable(final byte[] relative, final EntryState state) {
         return index != null && index.confirm(relative, NO_STAMP, state);
     }
 

@@ -55,8 +55,9 @@ final class DeferredEntry {
         out.writeInt(mode);
         out.writeBoolean(modified != null);
         if (modified != null) {
-            out.writeLong(modified.toInstant().getEpochSecond());
-            out.writeInt(modified.toInstant().getNano());
+            final Instant time = modified.toInstant();
+            out.writeLong(time.getEpochSecond());
+            out.writeInt(time.getNano());
         }
         out.writeBoolean(owner != null);
         if (owner != null) {

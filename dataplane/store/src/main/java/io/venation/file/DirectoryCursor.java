@@ -44,7 +44,7 @@ final class DirectoryCursor implements AutoCloseable {
     }
 
     /** Returns the attributes of an entry, or null if it is missing or cannot be examined. */
-    TargetState tryState(final byte[] path) {
+    EntryState tryState(final byte[] path) {
         try {
             return find(path).state();
         } catch (final IOException _) {

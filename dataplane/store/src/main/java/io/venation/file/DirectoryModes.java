@@ -8,12 +8,17 @@ import java.nio.file.Files;
 final class DirectoryModes {
     static final int WRITABLE = -1;
     private static final int OWNER_ALL = 0700;
+    private static final int OWNER_READ_ENTER = 0500;
 
     private DirectoryModes() {}
 
-    /** Returns whether {@link #narrow} and {@link #allowWriting} would leave a mode as it is. */
+    /** Returns whether the owner can read a directory, and {@link #narrow} would leave it as it is. */
     static boolean isReady(final int mode, final int sourceMode) {
-        return (mode & OWNER_ALL) == OWNER_ALL && CopiedModes.narrowed(mode, sourceMode) == mode;
+        return (mode & OWNER_READ_ENTER) == OWNER_READ_ENTER && CopiedModes.narrowed(mode, sourceMode) == mode;
+    }
+
+    static boolean isWritable(final int mode) {
+        return (mode & OWNER_ALL) == OWNER_ALL;
     }
 
     /** The rights do not return after a failure, because the files that were written stay. */
@@ -70,7 +75,7 @@ final class DirectoryModes {
      */
     static int allowWriting(final OpenDirectory directory) throws IOException {
         final int mode = directory.mode();
-        if ((mode & OWNER_ALL) == OWNER_ALL) {
+        if (isWritable(mode)) {
             return WRITABLE;
         }
         try {

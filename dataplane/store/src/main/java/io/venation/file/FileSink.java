@@ -1,5 +1,10 @@
 package io.venation.file;
 
+import static io.venation.file.EntryStates.hasOwner;
+import static io.venation.file.EntryStates.hasTime;
+import static io.venation.file.EntryStates.isDirectory;
+import static io.venation.file.EntryStates.isSameFile;
+
 import io.venation.file.internal.CopiedModes;
 import io.venation.frame.LatticeFrame;
 import java.io.IOException;
@@ -43,7 +48,7 @@ public final class FileSink {
     private IOException failure;
     private Owner owner;
     private byte[] stamp;
-    private TargetState state;
+    private EntryState state;
     private boolean isPlaced;
     private boolean isDiscarded;
     private boolean replacesDirectory;
@@ -83,7 +88,7 @@ public final class FileSink {
      */
     void open(
             final TargetEntry entry,
-            final TargetState there,
+            final EntryState there,
             final Path temporary,
             final SourceMark origin,
             final Volumes.Volume volume)
@@ -91,7 +96,7 @@ public final class FileSink {
         this.temporary = entry.sibling(temporary);
         this.origin = origin;
         this.volume = volume;
-        replacesDirectory = there != null && there.isDirectory();
+        replacesDirectory = there != null && isDirectory(there);
         old = OldCopy.open(entry, there, length);
         if (old == null) {
             create();
@@ -283,9 +288,9 @@ public final class FileSink {
                 || !old.tryKeep(entry, mode, modified, owner)) {
             return false;
         }
-        final TargetState before = old.state();
-        failure = before.hasOwner(owner) ? null : entry.trySetOwner(owner);
-        state = before.mode() == mode && before.hasTime(modified) && before.hasOwner(owner) ? before : entry.state();
+        final EntryState before = old.state();
+        failure = hasOwner(before, owner) ? null : entry.trySetOwner(owner);
+        state = before.mode() == mode && hasTime(before, modified) && hasOwner(before, owner) ? before : entry.state();
         if (volume == null) {
             old.force();
         }
@@ -310,8 +315,8 @@ public final class FileSink {
                 }
             }
             if (state != null) {
-                final TargetState renamed = entry.state();
-                state = state.isSameFile(renamed) ? renamed : null;
+                final EntryState renamed = entry.state();
+                state = isSameFile(state, renamed) ? renamed : null;
             }
             isPlaced = true;
             release();

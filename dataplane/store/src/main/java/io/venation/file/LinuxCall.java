@@ -17,8 +17,6 @@ import java.nio.file.Path;
  * thread has its own instance, with memory for the arguments.
  */
 final class LinuxCall {
-    private static final boolean IS_LINUX =
-            "Linux".equals(System.getProperty("os.name")) && ValueLayout.ADDRESS.byteSize() == Long.BYTES;
     private static final MethodHandle CALL = Linker.nativeLinker()
             .downcallHandle(
                     FunctionDescriptor.of(
@@ -44,9 +42,8 @@ final class LinuxCall {
         return INSTANCES.get();
     }
 
-    /** Returns a function, or null if this system lacks it. */
     static MemorySegment find(final String name) {
-        return IS_LINUX ? Linker.nativeLinker().defaultLookup().find(name).orElse(null) : null;
+        return Linker.nativeLinker().defaultLookup().findOrThrow(name);
     }
 
     /** Returns memory for a structure of up to 256 bytes. */

@@ -1,5 +1,10 @@
 package io.venation.file;
 
+import static io.venation.file.EntryStates.hasOwner;
+import static io.venation.file.EntryStates.hasTime;
+import static io.venation.file.EntryStates.isFile;
+import static io.venation.file.EntryStates.isSameFile;
+
 import io.venation.frame.LatticeFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,18 +19,18 @@ final class OldCopy implements AutoCloseable {
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(16 * LatticeFrame.LENGTH));
 
     private final FileChannel channel;
-    private final TargetState state;
+    private final EntryState state;
     private final CRC32C checksum = new CRC32C();
     private long equalLength;
 
-    private OldCopy(final FileChannel channel, final TargetState state) {
+    private OldCopy(final FileChannel channel, final EntryState state) {
         this.channel = channel;
         this.state = state;
     }
 
     /** Returns null if the entry is no readable file of this length. */
-    static OldCopy open(final TargetEntry entry, final TargetState state, final long length) {
-        final FileChannel channel = state != null && state.isFile() && state.size() == length ? entry.tryRead() : null;
+    static OldCopy open(final TargetEntry entry, final EntryState state, final long length) {
+        final FileChannel channel = state != null && isFile(state) && state.size() == length ? entry.tryRead() : null;
         return channel == null ? null : new OldCopy(channel, state);
     }
 
@@ -75,16 +80,16 @@ final class OldCopy implements AutoCloseable {
      */
     boolean tryKeep(final TargetEntry entry, final int mode, final FileTime modified, final Owner owner) {
         try {
-            final TargetState now = entry.state();
+            final EntryState now = entry.state();
             // The replacement of another name changes the time of a hard link.
-            if (!state.isSameFile(now)
+            if (!isSameFile(state, now)
                     || (state.linkCount() == 1 && !state.changed().equals(now.changed()))) {
                 return false;
             }
             if (state.linkCount() > 1) {
-                return state.mode() == mode && state.hasTime(modified) && state.hasOwner(owner);
+                return state.mode() == mode && hasTime(state, modified) && hasOwner(state, owner);
             }
-            if (!state.hasTime(modified)) {
+            if (!hasTime(state, modified)) {
                 entry.setTime(modified);
             }
             if (state.mode() != mode) {
@@ -96,7 +101,7 @@ final class OldCopy implements AutoCloseable {
         }
     }
 
-    TargetState state() {
+    EntryState state() {
         return state;
     }
 

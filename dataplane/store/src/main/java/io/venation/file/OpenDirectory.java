@@ -21,9 +21,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Keeps a directory open and finds names relative to it, not along its path. If another process replaces a directory on
  * the path with a symbolic link, nothing is read or written elsewhere.
  *
- * <p>Pass the paths that {@link #place} returns to the methods of {@link Files}. On Linux they begin with {@code
- * /proc/self/fd}, which leads to the open directory. Other systems have no such path. They use the path itself after a
- * check that it is a directory, and a process that replaces it after the check can redirect a write.
+ * <p>Pass the paths that {@link #place} returns to the methods of {@link Files}. They begin with {@code
+ * /proc/self/fd}, which leads to the open directory.
  *
  * <p>Any thread; the paths are valid until {@link #close}.
  */
@@ -31,7 +30,6 @@ public final class OpenDirectory implements AutoCloseable {
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
     private static final String MODE = "unix:mode";
     private static final int ALL_PERMISSIONS = 07777;
-    private static final boolean HAS_DESCRIPTORS = Files.isDirectory(DESCRIPTORS);
 
     private final Path path;
     private final Path place;
@@ -93,10 +91,6 @@ public final class OpenDirectory implements AutoCloseable {
     }
 
     private static OpenDirectory open(final Path path, final Path place, final boolean followsLink) throws IOException {
-        if (!HAS_DESCRIPTORS) {
-            requireDirectory(path, place, followsLink);
-            return new OpenDirectory(path, place, -1);
-        }
         try {
             final int descriptor =
                     Descriptors.open(path, place, Descriptors.O_DIRECTORY | (followsLink ? 0 : Descriptors.O_NOFOLLOW));
@@ -125,7 +119,6 @@ public final class OpenDirectory implements AutoCloseable {
         return this;
     }
 
-    /** Returns the file descriptor, or −1 on a system that uses paths. */
     int descriptor() {
         return descriptor;
     }
@@ -176,17 +169,11 @@ public final class OpenDirectory implements AutoCloseable {
      * @throws IOException if it is a symbolic link, or its permissions cannot be set.
      */
     static void setMode(final Path place, final int mode) throws IOException {
-        if (HAS_DESCRIPTORS) {
-            final int descriptor = Descriptors.open(place, place, Descriptors.O_NOFOLLOW);
-            try {
-                Files.setAttribute(DESCRIPTORS.resolve(Integer.toString(descriptor)), MODE, mode);
-            } finally {
-                Descriptors.close(descriptor);
-            }
-        } else if (Files.isSymbolicLink(place)) {
-            throw new FileSystemException(place.toString(), null, "is a symbolic link");
-        } else {
-            Files.setAttribute(place, MODE, mode);
+        final int descriptor = Descriptors.open(place, place, Descriptors.O_NOFOLLOW);
+        try {
+            Files.setAttribute(DESCRIPTORS.resolve(Integer.toString(descriptor)), MODE, mode);
+        } finally {
+            Descriptors.close(descriptor);
         }
     }
 
@@ -199,9 +186,6 @@ public final class OpenDirectory implements AutoCloseable {
      * @throws IOException if it is no regular file, or cannot be read.
      */
     static FileChannel read(final Path path, final Path place, final boolean followsLink) throws IOException {
-        if (!HAS_DESCRIPTORS) {
-            return followsLink ? FileChannel.open(place) : FileChannel.open(place, LinkOption.NOFOLLOW_LINKS);
-        }
         final int descriptor = Descriptors.open(path, place, followsLink ? 0 : Descriptors.O_NOFOLLOW);
         try {
             final Path file = DESCRIPTORS.resolve(Integer.toString(descriptor));
@@ -242,7 +226,7 @@ public final class OpenDirectory implements AutoCloseable {
 
     @Override
     public void close() {
-        if (descriptor >= 0 && userCount.decrementAndGet() == 0) {
+        if (userCount.decrementAndGet() == 0) {
             Descriptors.close(descriptor);
         }
     }

@@ -1,5 +1,7 @@
 package io.venation.file;
 
+import static io.venation.file.EntryStates.isDirectory;
+
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -13,7 +15,7 @@ import java.util.List;
 import org.agrona.CloseHelper;
 
 /**
- * Deletes the entries of a copy that its source lacks, in steps. It keeps protected entries, temporary files, mount points, and the
+ * Deletes the entries of a copy that its source lacks, in steps. It keeps protected entries, temporary files, other file systems, and the
  * directories that contain them. It follows no symbolic link and holds no list of names. One thread.
  */
 final class SurplusEntries implements AutoCloseable {
@@ -26,6 +28,7 @@ final class SurplusEntries implements AutoCloseable {
         DirectoryStream<Path> stream;
         Iterator<Path> names;
         int mode = DirectoryModes.WRITABLE;
+        boolean isWritable;
         /** The directory in its parent, or null if it stays. */
         TargetEntry surplus;
     }
@@ -86,17 +89,17 @@ final class SurplusEntries implements AutoCloseable {
             keepParents();
             return;
         }
-        final TargetState state = entry.existingState();
-        final boolean isProtected = entries.options().protection.covers(path, state.isDirectory());
-        if (isKept && state.isDirectory() && !isProtected) {
+        final EntryState state = entry.existingState();
+        final boolean isProtected = entries.options().protection.covers(path, isDirectory(state));
+        if (isKept && isDirectory(state) && !isProtected) {
             keepParents();
             enter(path, level.directory.directory(entry.name()), null);
         } else if (isKept
                 || isProtected
                 || entries.isKept(state)
-                || (state.isDirectory() && state.device() != level.device)) {
+                || (isDirectory(state) && state.device() != level.device)) {
             keepParents();
-        } else if (state.isDirectory()) {
+        } else if (isDirectory(state)) {
             enter(path, level.directory.directory(entry.name()), entry);
         } else {
             delete(path, entry);
@@ -111,11 +114,20 @@ final class SurplusEntries implements AutoCloseable {
 
     private void delete(final byte[] path, final TargetEntry entry) throws IOException {
         if (!isDryRun) {
+            allowWriting(levels.element());
             Files.delete(entry.place());
         }
         entries.options().onDeleted.accept(path);
     }
 
+    private static void allowWriting(final Level level) throws IOException {
+        if (!level.isWritable) {
+            level.mode = DirectoryModes.allowWriting(level.directory);
+            level.isWritable = true;
+        }
+    }
+
+    @SuppressWarnings("StreamResourceLeak") // leave() closes it
     private void enter(final byte[] path, final OpenDirectory directory, final TargetEntry surplus) throws IOException {
         final Level level = new Level();
         level.path = path;
@@ -124,7 +136,9 @@ final class SurplusEntries implements AutoCloseable {
         levels.push(level);
         try {
             level.device = new TargetEntry(directory, null).existingState().device();
-            level.mode = isDryRun ? DirectoryModes.WRITABLE : DirectoryModes.allowWriting(directory);
+            if (surplus != null && !isDryRun) {
+                allowWriting(level);
+            }
             level.stream = Files.newDirectoryStream(directory.place());
             level.names = level.stream.iterator();
         } catch (final IOException e) {

@@ -1,5 +1,10 @@
 package io.venation.file;
 
+import static io.venation.file.EntryStates.hasTime;
+import static io.venation.file.EntryStates.isDirectory;
+import static io.venation.file.EntryStates.isFile;
+import static io.venation.file.EntryStates.isLink;
+
 import io.venation.file.internal.CopiedModes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,9 +17,11 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import org.agrona.CloseHelper;
+import org.agrona.collections.LongHashSet;
 
 /**
  * Writes the files of one transfer or restore below a directory. Each write is relative to an {@link OpenDirectory}, so
@@ -49,6 +56,7 @@ public final class TargetFileTree implements AutoCloseable {
     private final Volumes volumes = new Volumes();
     private final TargetFinisher finisher;
     private final Set<ByteBuffer> failedDirectories = new HashSet<>();
+    private final LongHashSet readOnlyDirectories = new LongHashSet();
     private SurplusEntries surplus;
     private BackgroundSync lastSync;
     /** Permissions of the root before it was made writable, or {@link DirectoryModes#WRITABLE}. */
@@ -182,10 +190,11 @@ public final class TargetFileTree implements AutoCloseable {
 
     private void make(final byte[] relative, final byte[] path, final int sourceMode) throws IOException {
         final TargetEntry entry = cursor.require(path);
-        final TargetState there = entry.state();
+        final EntryState there = entry.state();
         entries.keep(relative, there);
         entries.list(relative);
-        if (there == null || !there.isDirectory()) {
+        if (there == null || !isDirectory(there)) {
+            prepareParent(relative, entry);
             if (there != null) {
                 if (!entries.options().replacesKinds) {
                     throw new KindConflict("is not a directory, but the source has one there: move it away first");
@@ -193,14 +202,32 @@ public final class TargetFileTree implements AutoCloseable {
                 Files.delete(entry.place());
             }
             Files.createDirectory(entry.place(), PRIVATE_DIRECTORY);
-        } else if (!DirectoryModes.isReady(there.mode(), sourceMode)) {
+        } else if (!DirectoryModes.isReady(there.mode(), sourceMode)
+                || (entries.options().indexDirectory == null && !DirectoryModes.isWritable(there.mode()))) {
             try (OpenDirectory directory = entry.directory().directory(entry.name())) {
                 DirectoryModes.narrow(directory, sourceMode);
-                final int mode = DirectoryModes.allowWriting(directory);
-                if (mode != DirectoryModes.WRITABLE) {
-                    finisher.defer(new DeferredEntry(
-                            DeferredEntry.Kind.READ_ONLY, relative, DeferredEntry.NO_TEXT, mode, null, null));
-                }
+                allowWriting(relative, directory);
+            }
+        } else if (!DirectoryModes.isWritable(there.mode())) {
+            readOnlyDirectories.add(Fingerprint.of(0, relative));
+        }
+    }
+
+    private void allowWriting(final byte[] relative, final OpenDirectory directory) throws IOException {
+        final int mode = DirectoryModes.allowWriting(directory);
+        if (mode != DirectoryModes.WRITABLE) {
+            finisher.defer(
+                    new DeferredEntry(DeferredEntry.Kind.READ_ONLY, relative, DeferredEntry.NO_TEXT, mode, null, null));
+        }
+    }
+
+    /** Makes a read-only directory writable for the first entry that arrives in it. With an index, often none arrives. */
+    private void prepareParent(final byte[] relative, final TargetEntry entry) throws IOException {
+        if (!readOnlyDirectories.isEmpty()) {
+            final byte[] parent =
+                    Arrays.copyOf(relative, Math.max(0, relative.length - RawPath.name(entry.name()).length - 1));
+            if (readOnlyDirectories.remove(Fingerprint.of(0, parent))) {
+                allowWriting(parent, entry.directory());
             }
         }
     }
@@ -245,12 +272,12 @@ public final class TargetFileTree implements AutoCloseable {
      */
     public boolean isInPlace(
             final byte[] relative, final long length, final int mode, final FileTime modified, final FileTime since) {
-        final TargetState there = lookups.tryState(entries.locateFile(relative));
+        final EntryState there = lookups.tryState(entries.locateFile(relative));
         if (there == null
-                || !there.isFile()
+                || !isFile(there)
                 || there.size() != length
                 || there.mode() != mode
-                || !there.hasTime(modified)
+                || !hasTime(there, modified)
                 || there.changed().isBefore(since.toInstant())) {
             return false;
         }
@@ -278,8 +305,8 @@ public final class TargetFileTree implements AutoCloseable {
 
     /** Returns the length of the existing copy of a file, or −1 if there is none. */
     public long oldLength(final byte[] relative) {
-        final TargetState there = lookups.tryState(entries.locateFile(relative));
-        return there != null && there.isFile() ? there.size() : -1;
+        final EntryState there = lookups.tryState(entries.locateFile(relative));
+        return there != null && isFile(there) ? there.size() : -1;
     }
 
     /** Makes {@code chunks} search the existing copy of a file. If there is no readable one, it finds nothing. */
@@ -302,8 +329,8 @@ public final class TargetFileTree implements AutoCloseable {
         }
         try {
             TargetEntry entry = cursor.require(path);
-            final TargetState there = requireReplaceable(relative, entry);
-            if (there != null && there.isDirectory()) {
+            final EntryState there = requireReplaceable(relative, entry);
+            if (there != null && isDirectory(there)) {
                 entry = entry.sibling(temporaries.next());
                 finisher.defer(new DeferredEntry(
                         DeferredEntry.Kind.FILE, relative, RawPath.name(entry.name()), 0, null, null));
@@ -321,19 +348,20 @@ public final class TargetFileTree implements AutoCloseable {
     }
 
     /** Returns the state of the entry that a file or link replaces, or null if there is none. */
-    private TargetState requireReplaceable(final byte[] relative, final TargetEntry entry) throws IOException {
+    private EntryState requireReplaceable(final byte[] relative, final TargetEntry entry) throws IOException {
         entries.keep(relative, null);
-        final TargetState there = entry.state();
+        prepareParent(relative, entry);
+        final EntryState there = entry.state();
         entries.keep(relative, there);
-        if (there == null || there.isFile() || there.isLink()) {
+        if (there == null || isFile(there) || isLink(there)) {
             return there;
         }
         if (!entries.options().replacesKinds
-                || (isFile && !there.isDirectory())) { // a user can name /dev/null as the target
+                || (isFile && !isDirectory(there))) { // a user can name /dev/null as the target
             throw new KindConflict(
-                    there.isDirectory() ? IS_DIRECTORY : "is a FIFO, socket or device: move it away first");
+                    isDirectory(there) ? IS_DIRECTORY : "is a FIFO, socket or device: move it away first");
         }
-        if (there.isDirectory() && !entries.deletes() && !SourceMark.isEmpty(entry.place())) {
+        if (isDirectory(there) && !entries.deletes() && !SourceMark.isEmpty(entry.place())) {
             throw new KindConflict(isFile ? IS_DIRECTORY : TargetFinisher.HAS_CONTENTS);
         }
         return there;
@@ -366,8 +394,8 @@ public final class TargetFileTree implements AutoCloseable {
             return;
         }
         try {
-            final TargetState there = requireReplaceable(link.relative, cursor.require(path));
-            if (there != null && there.isDirectory()) {
+            final EntryState there = requireReplaceable(link.relative, cursor.require(path));
+            if (there != null && isDirectory(there)) {
                 entries.list(link.relative);
             }
         } catch (final IOException e) {

@@ -1,5 +1,11 @@
 package io.venation.file;
 
+import static io.venation.file.EntryStates.hasOwner;
+import static io.venation.file.EntryStates.hasTime;
+import static io.venation.file.EntryStates.isDirectory;
+import static io.venation.file.EntryStates.isLink;
+import static io.venation.file.EntryStates.isSameFile;
+
 import io.venation.file.internal.CopiedModes;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -99,7 +105,7 @@ final class TargetFinisher implements AutoCloseable {
     private void placeFile(final DeferredEntry entry) throws IOException {
         final TargetEntry file = cursor.require(entries.locateFile(entry.relative));
         final TargetEntry temporary = file.sibling(RawPath.relative(entry.text));
-        final TargetState before = temporary.state();
+        final EntryState before = temporary.state();
         if (before != null) { // otherwise the file was abandoned
             try {
                 replace(temporary, file);
@@ -112,12 +118,12 @@ final class TargetFinisher implements AutoCloseable {
 
     private void makeLink(final DeferredEntry entry) throws IOException {
         final TargetEntry link = cursor.require(entries.locate(entry.relative));
-        final TargetState there = link.state();
+        final EntryState there = link.state();
         if (there != null
-                && there.isLink()
-                && there.hasOwner(entry.owner)
+                && isLink(there)
+                && hasOwner(there, entry.owner)
                 && Arrays.equals(RawPath.linkText(link.place()), entry.text)
-                && (there.hasTime(entry.modified) || (there.linkCount() == 1 && trySetTime(link, entry.modified)))) {
+                && (hasTime(there, entry.modified) || (there.linkCount() == 1 && trySetTime(link, entry.modified)))) {
             return;
         }
         final TargetEntry temporary = link.sibling(temporaries.next());
@@ -145,10 +151,10 @@ final class TargetFinisher implements AutoCloseable {
     }
 
     private void makeHardLink(final DeferredEntry entry) throws IOException {
-        final TargetState before = originals.tryState(entries.locate(entry.text));
+        final EntryState before = originals.tryState(entries.locate(entry.text));
         requireVerified(entry.text, before);
         final TargetEntry link = cursor.require(entries.locate(entry.relative));
-        if (before.isSameFile(link.state())) {
+        if (isSameFile(before, link.state())) {
             return;
         }
         final TargetEntry temporary = link.sibling(temporaries.next());
@@ -163,15 +169,15 @@ final class TargetFinisher implements AutoCloseable {
         entries.onLinked(entry.text, before, link.state());
     }
 
-    private void requireVerified(final byte[] relative, final TargetState state) throws IOException {
+    private void requireVerified(final byte[] relative, final EntryState state) throws IOException {
         if (!entries.isVerified(relative, state)) {
             throw new IOException("is a hard link to " + RawPath.printable(relative) + ", which was not copied");
         }
     }
 
     private void replace(final TargetEntry temporary, final TargetEntry entry) throws IOException {
-        final TargetState there = entry.state();
-        if (there != null && there.isDirectory()) {
+        final EntryState there = entry.state();
+        if (there != null && isDirectory(there)) {
             if (!entries.options().replacesKinds) {
                 throw new KindConflict(TargetFileTree.IS_DIRECTORY);
             }
@@ -191,14 +197,14 @@ final class TargetFinisher implements AutoCloseable {
     void endDirectory(final byte[] relative, final int mode, final FileTime modified, final Owner owner)
             throws IOException {
         final TargetEntry entry = cursor.require(entries.locateDirectory(relative));
-        final TargetState there = entry.state();
-        if (there == null || !there.isDirectory()) {
+        final EntryState there = entry.state();
+        if (there == null || !isDirectory(there)) {
             throw entries.failure(relative, new KindConflict("is not a directory any more: move it away first"));
         }
         final int keptMode = mode & CopiedModes.DIRECTORY_BITS;
         if (there.mode() == keptMode
-                && there.hasTime(modified)
-                && there.hasOwner(owner)
+                && hasTime(there, modified)
+                && hasOwner(there, owner)
                 && entries.isDurable(relative, there)) {
             return;
         }
@@ -207,10 +213,10 @@ final class TargetFinisher implements AutoCloseable {
                 FileChannel channel = volumes.next(directory) == null ? FileChannel.open(directory.place()) : null) {
             final TargetEntry self = new TargetEntry(directory, null);
             try {
-                if (!there.hasTime(modified)) {
+                if (!hasTime(there, modified)) {
                     self.setTime(modified);
                 }
-                final IOException refusal = there.hasOwner(owner) ? null : self.trySetOwner(owner);
+                final IOException refusal = hasOwner(there, owner) ? null : self.trySetOwner(owner);
                 if (!DirectoryModes.applyMode(directory, keptMode)) {
                     refusedModeCount++;
                 }

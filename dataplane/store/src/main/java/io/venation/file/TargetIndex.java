@@ -85,21 +85,21 @@ final class TargetIndex {
     }
 
     /** Omits the device, whose number can change at a reboot. */
-    private long fingerprint(final TargetState state) {
+    private long fingerprint(final EntryState state) {
         final long hash = Fingerprint.add(Fingerprint.add(seed, state.size()), state.inode());
-        return add(add(Fingerprint.add(hash, state.typeAndMode()), state.modified()), state.changed());
+        return add(add(Fingerprint.add(hash, state.mode()), state.modified()), state.changed());
     }
 
     private static long add(final long hash, final Instant time) {
         return Fingerprint.add(Fingerprint.add(hash, time.getEpochSecond()), time.getNano());
     }
 
-    private long value(final byte[] stamp, final TargetState state) {
+    private long value(final byte[] stamp, final EntryState state) {
         return (Fingerprint.of(seed, stamp) ^ fingerprint(state)) | 1;
     }
 
     /** Returns whether the last run has recorded these states. If so, they stay in the index. */
-    boolean confirm(final byte[] path, final byte[] stamp, final TargetState state) {
+    boolean confirm(final byte[] path, final byte[] stamp, final EntryState state) {
         final long key = Fingerprint.of(seed, path);
         final long value = value(stamp, state);
         if (previous.get(key) != value) {
@@ -109,13 +109,13 @@ final class TargetIndex {
         return true;
     }
 
-    void put(final byte[] path, final byte[] stamp, final TargetState state) {
+    void put(final byte[] path, final byte[] stamp, final EntryState state) {
         current.put(Fingerprint.of(seed, path), value(stamp, state));
         isChanged = true;
     }
 
     /** Follows a change that this copy has made. If {@code before} is not the recorded state, the entry matches nothing afterwards. */
-    void update(final byte[] path, final TargetState before, final TargetState after) {
+    void update(final byte[] path, final EntryState before, final EntryState after) {
         final long key = Fingerprint.of(seed, path);
         if (current.containsKey(key)) {
             current.put(key, (current.get(key) ^ fingerprint(before) ^ fingerprint(after)) | 1);

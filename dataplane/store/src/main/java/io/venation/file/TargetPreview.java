@@ -1,5 +1,11 @@
 package io.venation.file;
 
+import static io.venation.file.EntryStates.hasTime;
+import static io.venation.file.EntryStates.isDirectory;
+import static io.venation.file.EntryStates.isFile;
+import static io.venation.file.EntryStates.isLink;
+import static io.venation.file.EntryStates.isSameFile;
+
 import io.venation.file.internal.CopiedModes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,14 +40,14 @@ public final class TargetPreview implements AutoCloseable {
         cursor = new DirectoryCursor(this.root);
     }
 
-    private TargetState state(final byte[] path) {
+    private EntryState state(final byte[] path) {
         return root == null ? null : cursor.tryState(path);
     }
 
-    private TargetState visit(final byte[] relative, final byte[] path, final boolean isDirectory) {
-        final TargetState there = state(path);
+    private EntryState visit(final byte[] relative, final byte[] path, final boolean isDirectory) {
+        final EntryState there = state(path);
         entries.keep(relative, there);
-        if (there != null && there.isDirectory()) {
+        if (there != null && isDirectory(there)) {
             entries.list(relative);
             try {
                 if (!isDirectory
@@ -58,33 +64,33 @@ public final class TargetPreview implements AutoCloseable {
 
     /** Notes a directory of the source, and returns whether it exists. */
     public boolean hasDirectory(final byte[] relative) {
-        final TargetState there = visit(relative, entries.locateDirectory(relative), true);
-        return there != null && there.isDirectory();
+        final EntryState there = visit(relative, entries.locateDirectory(relative), true);
+        return there != null && isDirectory(there);
     }
 
     /** Notes a file of the source, and returns whether one with these attributes exists. */
     public boolean hasFile(final byte[] relative, final long length, final int mode, final FileTime modified) {
-        final TargetState there = visit(relative, entries.locateFile(relative), false);
+        final EntryState there = visit(relative, entries.locateFile(relative), false);
         return there != null
-                && there.isFile()
+                && isFile(there)
                 && there.size() == length
                 && there.mode() == (mode & CopiedModes.FILE_BITS)
-                && there.hasTime(modified);
+                && hasTime(there, modified);
     }
 
     /** Notes a symbolic link of the source, and returns whether it exists. */
     public boolean hasLink(final byte[] relative, final byte[] text) throws IOException {
         final byte[] path = entries.locate(relative);
-        final TargetState there = visit(relative, path, false);
+        final EntryState there = visit(relative, path, false);
         return there != null
-                && there.isLink()
+                && isLink(there)
                 && Arrays.equals(RawPath.linkText(cursor.find(path).place()), text);
     }
 
     /** Notes a hard link of the source, and returns whether it exists. */
     public boolean hasHardLink(final byte[] relative, final byte[] original) {
-        final TargetState there = visit(relative, entries.locate(relative), false);
-        return there != null && there.isSameFile(state(entries.locate(original)));
+        final EntryState there = visit(relative, entries.locate(relative), false);
+        return there != null && isSameFile(there, state(entries.locate(original)));
     }
 
     /** See {@link TargetFileTree#keepIfUnchanged}. */
@@ -99,8 +105,8 @@ public final class TargetPreview implements AutoCloseable {
 
     /** See {@link TargetFileTree#confirmCompleteScan}. */
     public void confirmCompleteScan() throws IOException {
-        final TargetState top = state(entries.locateDirectory(new byte[0]));
-        if (entries.deletes() && surplus == null && top != null && top.isDirectory()) {
+        final EntryState top = state(entries.locateDirectory(new byte[0]));
+        if (entries.deletes() && surplus == null && top != null && isDirectory(top)) {
             surplus = new SurplusEntries(root, entries, true);
         }
     }

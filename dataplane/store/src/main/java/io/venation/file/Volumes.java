@@ -23,8 +23,7 @@ final class Volumes implements AutoCloseable {
     private static final Set<Long> TYPES =
             Set.of(0xef53L, 0x58465342L, 0x9123683eL, 0xf2f52010L, 0x01021994L, 0x794c7630L);
     /** Before Linux 5.8, syncfs does not report failed writes. */
-    private static final boolean IS_USABLE =
-            SYNCFS != null && !System.getProperty("os.version").matches("([234]|5\\.[0-7])\\..*");
+    private static final boolean IS_USABLE = !System.getProperty("os.version").matches("([234]|5\\.[0-7])\\..*");
 
     /** A file system. Its descriptor reports each write that has failed since it was opened. Any thread. */
     static final class Volume {
@@ -56,7 +55,7 @@ final class Volumes implements AutoCloseable {
 
     /** Returns the volume for an entry that will be written, or null if the entry needs its own fsync. */
     Volume next(final OpenDirectory directory) throws IOException {
-        if (++count <= SINGLE_COUNT || !IS_USABLE || directory.descriptor() < 0) {
+        if (++count <= SINGLE_COUNT || !IS_USABLE) {
             return null;
         }
         if (!directory.equals(lastDirectory)) {

@@ -1,5 +1,7 @@
 package io.venation.file;
 
+import static io.venation.file.EntryStates.hasOwner;
+import static io.venation.file.EntryStates.isSameFile;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -121,7 +123,7 @@ final class TargetFileTreeTest {
         return Files.readString(target.resolve(path));
     }
 
-    private TargetState state(final String name) throws IOException {
+    private EntryState state(final String name) throws IOException {
         try (OpenDirectory directory = OpenDirectory.at(target)) {
             return new TargetEntry(directory, Path.of(name)).existingState();
         }
@@ -140,7 +142,7 @@ final class TargetFileTreeTest {
     void shouldLeaveEqualEntriesAlone() throws IOException {
         existing("file");
         final long inode = state("file").inode();
-        final Set<List<TargetState>> states = new HashSet<>();
+        final Set<List<EntryState>> states = new HashSet<>();
         for (int run = 0; run < 2; run++) {
             try (Copy copy = new Copy(options())) {
                 copy.file("file", bytes("old"));
@@ -160,11 +162,11 @@ final class TargetFileTreeTest {
     void shouldNotChangeOtherNamesOfAnEqualFile() throws IOException {
         existing("file");
         Files.createLink(target.resolve("backup"), target.resolve("file"));
-        final TargetState before = state("backup");
+        final EntryState before = state("backup");
         try (Copy copy = new Copy(options())) {
             copy.file("file", bytes("old"));
         }
-        assertTrue(before.isSameFile(state("backup")));
+        assertTrue(isSameFile(before, state("backup")));
         assertEquals(TIME.toInstant(), state("file").modified());
         assertEquals("old", text("file"));
     }
@@ -275,6 +277,25 @@ final class TargetFileTreeTest {
     }
 
     @Test
+    void shouldMakeAReadOnlyDirectoryWritableOnlyForAChange() throws IOException {
+        existing("changed/x", "emptied/x");
+        try (Copy copy = new Copy(deleting().incremental(folder.resolve("cache")))) {
+            for (final String name : List.of("changed", "emptied")) {
+                Files.setAttribute(target.resolve(name), "unix:mode", 0555);
+                copy.tree.makeDirectory(bytes(name), 0555);
+                copy.tree.deferDirectory(bytes(name), 0555, TIME);
+                assertEquals(0555, state(name).mode());
+            }
+            copy.file("changed/x", bytes("new"));
+            assertEquals(0755, state("changed").mode());
+            copy.tree.confirmCompleteScan();
+        }
+        assertEquals(List.of("changed", "changed/x", "emptied"), listing());
+        assertEquals("new", text("changed/x"));
+        assertEquals(0555, state("changed").mode());
+    }
+
+    @Test
     void shouldKeepDistantTimes() throws Exception {
         for (final String text : List.of("1960-01-01T00:00:00.123456789Z", "2300-01-01T00:00:00.987654321Z")) {
             final FileTime time = FileTime.from(Instant.parse(text));
@@ -298,7 +319,7 @@ final class TargetFileTreeTest {
     @Test
     void shouldSetOrReportOwners() throws IOException {
         existing("equal");
-        final boolean isRoot = state("equal").owner().uid() == 0;
+        final boolean isRoot = state("equal").uid() == 0;
         final Owner owner = new Owner(12_345, 23_456);
         try (Copy copy = new Copy(options())) {
             for (final String name : List.of("equal", "new")) {
@@ -311,7 +332,7 @@ final class TargetFileTreeTest {
             copy.tree.deferDirectory(bytes("directory"), 0700, TIME, owner);
         }
         for (final String name : List.of("equal", "new", "link", "directory")) {
-            assertEquals(isRoot, state(name).hasOwner(owner), name);
+            assertEquals(isRoot, hasOwner(state(name), owner), name);
             assertEquals(!isRoot, failed.contains(name), name);
         }
     }

@@ -1,0 +1,43 @@
+package io.venation.file;
+
+import java.nio.file.attribute.FileTime;
+
+/** Compares the state of an entry at the target with the wanted one. */
+final class EntryStates {
+    private EntryStates() {}
+
+    static boolean isFile(final EntryState state) {
+        return state.type() == EntryState.Type.FILE;
+    }
+
+    static boolean isDirectory(final EntryState state) {
+        return state.type() == EntryState.Type.DIRECTORY;
+    }
+
+    static boolean isLink(final EntryState state) {
+        return state.type() == EntryState.Type.LINK;
+    }
+
+    /** Null stands for any owner. */
+    static boolean hasOwner(final EntryState state, final Owner wanted) {
+        return wanted == null || (wanted.uid() == state.uid() && wanted.gid() == state.gid());
+    }
+
+    /** Null stands for any time. */
+    static boolean hasTime(final EntryState state, final FileTime wanted) {
+        return wanted == null || state.modified().equals(wanted.toInstant());
+    }
+
+    /** Compares all but the change time and the links, which a rename or a new hard link changes. {@code other} can be null. */
+    static boolean isSameFile(final EntryState state, final EntryState other) {
+        return other != null
+                && state.inode() == other.inode()
+                && state.device() == other.device()
+                && state.type() == other.type()
+                && state.size() == other.size()
+                && state.mode() == other.mode()
+                && state.uid() == other.uid()
+                && state.gid() == other.gid()
+                && state.modified().equals(other.modified());
+    }
+}
