@@ -32,9 +32,13 @@ import io.venation.session.SessionException;
 import io.venation.store.MappedFrameStore;
 import io.venation.transfer.ReceiveAgent;
 import io.venation.transfer.ReceiveOptions;
+import io.venation.transfer.ReceivePolicy;
+import io.venation.transfer.TransferFeature;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -94,6 +98,21 @@ public final class ReceiveCommand implements VenationCommand {
             description = "Hash kernels (default ${DEFAULT-VALUE}).")
     private String kernel;
 
+    @Option(
+            names = "--allow-delete",
+            description = "Without keys: accept `send --delete`. With keys, a node needs delete:DIR.")
+    private boolean allowsDelete;
+
+    @Option(
+            names = "--allow-owners",
+            description = "Without keys: accept `send --owners`. With keys, a node needs owners:DIR.")
+    private boolean allowsOwners;
+
+    @Option(
+            names = "--allow-hard-links",
+            description = "Without keys: accept `send --hard-links`. With keys, a node needs hard-links:DIR.")
+    private boolean allowsHardLinks;
+
     @Mixin
     private ConfigFile config;
 
@@ -135,6 +154,16 @@ public final class ReceiveCommand implements VenationCommand {
             throw new ParameterException(spec.commandLine(), "Give either --into DIR or --store DIR");
         }
         final KeyDirectory keys = network.keys(listen, "send");
+        if (!permitted().isEmpty() && (keys != null || store.isPresent())) {
+            final String name = permitted().iterator().next().option().substring("--".length());
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--allow-" + name
+                            + (store.isPresent()
+                                    ? " does not apply to a store: omit it"
+                                    : " applies only without keys. Allow each node: venation keys trust NAME ID --allow send:DIR,"
+                                            + name + ":DIR"));
+        }
         Signals.defer();
         return store.isEmpty()
                 ? receive(console, keys, place.into, new ReceiveOptions.Inbox(SourcePaths.target(place.into)))
@@ -158,11 +187,12 @@ public final class ReceiveCommand implements VenationCommand {
                 (digestAlgorithm == null ? "any hash" : digestAlgorithm.name()) + " with "
                         + (rule == null ? "any rule" : rule.label()),
                 null,
-                summary -> {
-                    sessions.ended(summary.ok());
-                    TransferReport.print(
-                            console, TransferReport.name(summary) + " from " + summary.peer() + ": ", summary, json);
-                });
+                _ -> {});
+        final ReceivePolicy policy = new ReceivePolicy(permitted(), false, (summary, details) -> {
+            final TransferReport report = new TransferReport(summary, details);
+            sessions.ended(report.isComplete());
+            report.printReceived(console, json);
+        });
         final SessionEndpoint endpoint = listen.toListen();
         try (EmbeddedDriver driver = listen.launchDriver(LineOptions.ofProperties());
                 NodeConnections nodes = network.connections(driver, keys);
@@ -173,6 +203,7 @@ public final class ReceiveCommand implements VenationCommand {
                                     .counted(),
                             endpoint,
                             options,
+                            policy,
                             new VerifyPool(1)),
                     driver.newIdleStrategy(),
                     console,
@@ -181,6 +212,17 @@ public final class ReceiveCommand implements VenationCommand {
         } catch (final SessionException | FileTreeException | AeronException e) {
             throw new CommandFailure(e.getMessage(), e);
         }
+    }
+
+    private Set<TransferFeature> permitted() {
+        final Set<TransferFeature> features = EnumSet.allOf(TransferFeature.class);
+        features.removeIf(feature -> !switch (feature) {
+            case DELETE -> allowsDelete;
+            case OWNERS -> allowsOwners;
+            case HARD_LINKS -> allowsHardLinks;
+            case INCREMENTAL, DRY_RUN -> false;
+        });
+        return features;
     }
 
     private boolean accepts(final Suite suite) {

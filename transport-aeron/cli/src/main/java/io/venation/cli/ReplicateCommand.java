@@ -3,17 +3,19 @@ package io.venation.cli;
 import io.aeron.exceptions.AeronException;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.VerifyPool;
+import io.venation.cli.internal.command.transfer.CopyOptions;
 import io.venation.cli.internal.command.transfer.SendRunner;
+import io.venation.cli.internal.command.transfer.SourceSize;
 import io.venation.cli.internal.command.transfer.TransferOptions;
 import io.venation.cli.internal.command.transfer.TransferReport;
 import io.venation.cli.internal.option.DefaultStore;
 import io.venation.cli.internal.option.MtuOption;
 import io.venation.cli.internal.option.PathArgument;
+import io.venation.cli.internal.option.SourceSelection;
 import io.venation.cli.internal.option.StoreOpener;
 import io.venation.cli.internal.process.Progress;
 import io.venation.cli.internal.process.Signals;
 import io.venation.file.FileTreeException;
-import io.venation.file.FileTreeScan;
 import io.venation.file.SourcePaths;
 import io.venation.receipt.Suite;
 import io.venation.session.SessionContext;
@@ -22,9 +24,10 @@ import io.venation.session.SessionException;
 import io.venation.store.MappedFrameStore;
 import io.venation.transfer.ReceiveAgent;
 import io.venation.transfer.ReceiveOptions;
+import io.venation.transfer.ReceivePolicy;
 import io.venation.transfer.SendAgent;
+import io.venation.transfer.SendOptions;
 import io.venation.transfer.TransferSource;
-import io.venation.transfer.TransferSummary;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
@@ -45,7 +48,8 @@ import picocli.CommandLine.Spec;
         description = "Copy a file or directory as sealed frames, and verify every frame.",
         footer = {
             "",
-            "The contents of a directory are copied into TARGET. Files of the same name are replaced, others stay."
+            "The contents of a directory are copied into TARGET. Files of the same name are updated, others stay"
+                    + " unless --delete is given."
                     + " A file is copied to TARGET, or into TARGET if that is a directory. It gets its final name when"
                     + " it is verified and on disk.",
             "",
@@ -102,7 +106,15 @@ public final class ReplicateCommand implements VenationCommand {
     private Path receipts;
 
     @Mixin
+    private SourceSelection selection;
+
+    @Mixin
+    private CopyOptions copyOptions;
+
+    @Mixin
     private TransferOptions options;
+
+    private SendOptions sendOptions;
 
     /** Creates the command for {@code ServiceLoader}. */
     public ReplicateCommand() {}
@@ -116,20 +128,36 @@ public final class ReplicateCommand implements VenationCommand {
         if ((target == null) == (store == null)) {
             throw new ParameterException(spec.commandLine(), "Give either TARGET or --store DIR");
         }
+        requireCompatibleOptions();
+        sendOptions = copyOptions.of(selection, console, options.json());
         Signals.defer();
         try {
             final Path from = SourcePaths.existing(source);
             requireOutside(from);
-            final long totalBytes = FileTreeScan.of(from).bytes();
-            final TransferSummary summary =
+            final long totalBytes =
+                    SourceSize.of(from, sendOptions, console, options.json()).bytes();
+            final TransferReport report =
                     store == null ? copy(console, from, totalBytes) : store(console, from, totalBytes);
-            return TransferReport.print(console, "", summary, options.json());
+            return report.printSent(console, "", sendOptions.omitted(), options.json());
         } catch (final SessionException | FileTreeException | AeronException e) {
             throw new CommandFailure(e.getMessage(), e);
         }
     }
 
-    private TransferSummary copy(final Console console, final Path from, final long totalBytes) throws IOException {
+    private void requireCompatibleOptions() {
+        if (store != null) {
+            copyOptions.requireUnused();
+        }
+        if (selection.isDryRun() && store != null) {
+            throw new ParameterException(
+                    spec.commandLine(), "--dry-run needs TARGET. For a store: venation store put --dry-run");
+        }
+        if (selection.isDryRun() && receipts != null) {
+            throw new ParameterException(spec.commandLine(), "--dry-run has no receipts: omit --receipts");
+        }
+    }
+
+    private TransferReport copy(final Console console, final Path from, final long totalBytes) throws IOException {
         final boolean isFile = Files.isRegularFile(from);
         final Path to = isFile ? SourcePaths.fileTarget(target, SourcePaths.name(from)) : SourcePaths.target(target);
         SourcePaths.requireApart(from, to);
@@ -143,7 +171,7 @@ public final class ReplicateCommand implements VenationCommand {
                 options.suite());
     }
 
-    private TransferSummary store(final Console console, final Path from, final long totalBytes) throws IOException {
+    private TransferReport store(final Console console, final Path from, final long totalBytes) throws IOException {
         final Path to = SourcePaths.target(store);
         if (Files.isDirectory(from) && (to.startsWith(from) || from.startsWith(to))) {
             throw new CommandFailure("--store " + store + " and SOURCE " + source
@@ -165,7 +193,7 @@ public final class ReplicateCommand implements VenationCommand {
         }
     }
 
-    private TransferSummary replicate(
+    private TransferReport replicate(
             final Console console,
             final Path from,
             final long totalBytes,
@@ -186,17 +214,25 @@ public final class ReplicateCommand implements VenationCommand {
                 sender = SessionEndpoint.to(LOOPBACK, port, mtu.bytes());
             }
             final ReceiveAgent receiveAgent = new ReceiveAgent(
-                    SessionContext.of(driver.aeron(), options.kernels()), receiver, receiveOptions, new VerifyPool(1));
+                    SessionContext.of(driver.aeron(), options.kernels()),
+                    receiver,
+                    receiveOptions,
+                    new ReceivePolicy(sendOptions.features(), selection.isDryRun(), (_, _) -> {}),
+                    new VerifyPool(1));
             try (AgentRunner runner =
                             new AgentRunner(driver.newIdleStrategy(), EmbeddedDriver::logError, null, receiveAgent);
-                    Progress progress = Progress.of(console, "sent", totalBytes, options.json())) {
+                    Progress progress =
+                            Progress.of(console, "sent", totalBytes, options.json() || selection.isDryRun())) {
                 AgentRunner.startOnThread(runner, Thread.ofPlatform().daemon().factory());
                 return SendRunner.run(
                         new SendAgent(
                                 SessionContext.of(driver.aeron(), options.kernels()),
                                 sender,
                                 new TransferSource.Files(from),
-                                suite),
+                                sendOptions,
+                                suite,
+                                0,
+                                _ -> {}),
                         driver.newIdleStrategy(),
                         progress,
                         console);

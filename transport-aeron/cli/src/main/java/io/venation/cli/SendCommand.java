@@ -2,7 +2,9 @@ package io.venation.cli;
 
 import io.aeron.exceptions.AeronException;
 import io.venation.aeron.EmbeddedDriver;
+import io.venation.cli.internal.command.transfer.CopyOptions;
 import io.venation.cli.internal.command.transfer.SendRunner;
+import io.venation.cli.internal.command.transfer.SourceSize;
 import io.venation.cli.internal.command.transfer.TransferOptions;
 import io.venation.cli.internal.command.transfer.TransferReport;
 import io.venation.cli.internal.option.ConfigFile;
@@ -12,12 +14,12 @@ import io.venation.cli.internal.option.LineOption;
 import io.venation.cli.internal.option.MtuOption;
 import io.venation.cli.internal.option.NetworkOption;
 import io.venation.cli.internal.option.ReceivePortOption;
+import io.venation.cli.internal.option.SourceSelection;
 import io.venation.cli.internal.option.StoreOpener;
 import io.venation.cli.internal.option.StoredPath;
 import io.venation.cli.internal.process.Progress;
 import io.venation.cli.internal.process.Signals;
 import io.venation.file.FileTreeException;
-import io.venation.file.FileTreeScan;
 import io.venation.file.SourcePaths;
 import io.venation.hashing.FrameKernels;
 import io.venation.object.ObjectDamageException;
@@ -29,8 +31,8 @@ import io.venation.session.SessionEndpoint;
 import io.venation.session.SessionException;
 import io.venation.snapshot.SnapshotException;
 import io.venation.transfer.SendAgent;
+import io.venation.transfer.SendOptions;
 import io.venation.transfer.TransferSource;
-import io.venation.transfer.TransferSummary;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -123,7 +125,15 @@ public final class SendCommand implements VenationCommand {
     private NetworkOption network;
 
     @Mixin
+    private SourceSelection selection;
+
+    @Mixin
+    private CopyOptions copyOptions;
+
+    @Mixin
     private TransferOptions options;
+
+    private SendOptions sendOptions;
 
     private HostPort address;
     private KeyDirectory keys;
@@ -139,6 +149,11 @@ public final class SendCommand implements VenationCommand {
         if (store != null && (name != null || overwrites)) {
             throw new ParameterException(spec.commandLine(), "--store cannot be combined with --as or --overwrite");
         }
+        if (store != null) {
+            copyOptions.requireUnused();
+            selection.requireUnused("a stored object");
+        }
+        sendOptions = copyOptions.of(selection, console, options.json());
         Signals.defer();
         try {
             return store == null ? sendFiles(console) : sendObject(console);
@@ -156,17 +171,18 @@ public final class SendCommand implements VenationCommand {
             throw new ParameterException(spec.commandLine(), "SOURCE must not be empty");
         }
         final Path from = SourcePaths.existing(RawText.path(source));
-        final FileTreeScan scan = FileTreeScan.of(from);
-        final SessionEndpoint receiver = receiver(scan.frameLimit());
+        final SourceSize size = SourceSize.of(from, sendOptions, console, options.json());
+        final SessionEndpoint receiver = receiver(size.frameLimit());
         final byte[] called = name == null ? SourcePaths.name(from) : RawText.encode(name);
         return send(
                 console,
                 receiver,
-                scan.bytes(),
+                size.bytes(),
                 context -> new SendAgent(
                         context,
                         receiver,
                         new TransferSource.Files(from, called, overwrites),
+                        sendOptions,
                         options.suite(),
                         patience.toNanos(),
                         reason -> onInterrupted(console, reason)));
@@ -222,16 +238,16 @@ public final class SendCommand implements VenationCommand {
         receivePort.requireFree();
         try (NodeConnections nodes = network.connect(address, receiver, keys);
                 EmbeddedDriver driver = address.launchDriver(line.options(), nodes);
-                Progress progress = Progress.of(console, "sent", totalBytes, options.json())) {
-            final TransferSummary summary = SendRunner.run(
+                Progress progress = Progress.of(console, "sent", totalBytes, options.json() || selection.isDryRun())) {
+            final TransferReport report = SendRunner.run(
                     agent.apply(SessionContext.of(driver.aeron(), options.kernels(), nodes)),
                     driver.newIdleStrategy(),
                     progress,
                     console);
-            return TransferReport.print(
+            return report.printSent(
                     console,
-                    TransferReport.name(summary) + " sent to " + summary.peer() + ": ",
-                    summary,
+                    report.name() + " sent to " + report.summary().peer() + ": ",
+                    sendOptions.omitted(),
                     options.json());
         }
     }

@@ -13,7 +13,9 @@ import io.venation.file.RawPath;
 import io.venation.receipt.Suite;
 import io.venation.security.Permission;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -45,9 +47,6 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     private static final int POLL_LIMIT = 16;
     /** Time between two checks that the peer still has its permission. */
     private static final long PERMISSION_NS = TimeUnit.SECONDS.toNanos(1);
-
-    /** A request of the peer, see {@link #requireAllowed}. */
-    private record Request(Permission.Kind kind, String object) {}
 
     private enum State {
         CONNECT,
@@ -81,8 +80,8 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     private SessionException unreported;
 
     private boolean isEndedByPeer;
-    /** Null before the request is allowed. */
-    private Request allowed;
+    /** The last allowed request of each kind. */
+    private final Map<Permission.Kind, String> allowed = new EnumMap<>(Permission.Kind.class);
 
     private long allowedNs;
     private boolean isAbandoned;
@@ -159,14 +158,14 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
         if (connection != null) {
             requireNo(context.nodes().keys().refusal(node(), kind, object));
         }
-        allowed = new Request(kind, object);
+        allowed.put(kind, object);
         allowedNs = context.clock().nanoTime();
     }
 
     private void requireStillAllowed() {
-        if (allowed != null && context.clock().nanoTime() - allowedNs >= PERMISSION_NS) {
+        if (!allowed.isEmpty() && context.clock().nanoTime() - allowedNs >= PERMISSION_NS) {
             allowedNs = context.clock().nanoTime();
-            requireNo(context.nodes().keys().withdrawal(node(), allowed.kind, allowed.object));
+            allowed.forEach((kind, object) -> requireNo(context.nodes().keys().withdrawal(node(), kind, object)));
         }
     }
 
@@ -434,7 +433,8 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
             return;
         }
         state = State.ENDED;
-        isAbandoned = allowed != null && !isEndedByPeer && failure != null && failure.code() == FailureCode.INTERRUPTED;
+        isAbandoned =
+                !allowed.isEmpty() && !isEndedByPeer && failure != null && failure.code() == FailureCode.INTERRUPTED;
         progressed();
         handler.release();
         unreported = isEndedByPeer ? null : failure;

@@ -13,11 +13,12 @@ final class FileTreeSource implements ObjectSource {
     FileTreeSource(
             final OfferWindow window,
             final Path source,
+            final SendOptions options,
             final LongConsumer progress,
             final int highestVersion,
             final Consumer<String> onWarning) {
         storer = new FileTreeImporter(window, progress, highestVersion, onWarning);
-        storer.begin(source);
+        storer.begin(source, options.source(), options.omitted());
     }
 
     @Override

@@ -29,6 +29,16 @@ interface InboundContent extends AutoCloseable {
      */
     String put(FrameBlock block) throws IOException;
 
+    /** Does work that needs neither messages nor frames. Returns its amount. */
+    default int doWork() throws IOException {
+        return 0;
+    }
+
+    /** Returns the number of files that were not read, because an earlier transfer has verified them. */
+    default long unchangedCount() {
+        return 0;
+    }
+
     /** Continues the message about a rejected frame. */
     String afterRejection();
 

@@ -5,16 +5,26 @@ import io.venation.aeron.FrameImage;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.codec.transfer.BooleanType;
+import io.venation.codec.transfer.ChangeCheckDecoder;
+import io.venation.codec.transfer.ChangeCheckReplyEncoder;
+import io.venation.codec.transfer.ChunkedFileBeginDecoder;
 import io.venation.codec.transfer.DirectoryBeginDecoder;
 import io.venation.codec.transfer.DirectoryEndDecoder;
+import io.venation.codec.transfer.ExcludeDecoder;
+import io.venation.codec.transfer.FileAbortDecoder;
+import io.venation.codec.transfer.FileAbortReplyEncoder;
 import io.venation.codec.transfer.FileBeginDecoder;
 import io.venation.codec.transfer.FileCheckDecoder;
 import io.venation.codec.transfer.FileCheckReplyEncoder;
 import io.venation.codec.transfer.FileEndDecoder;
+import io.venation.codec.transfer.HardLinkDecoder;
+import io.venation.codec.transfer.KeepDecoder;
+import io.venation.codec.transfer.OfferDecoder;
 import io.venation.codec.transfer.SymbolicLinkDecoder;
 import io.venation.codec.transfer.TransferEndDecoder;
 import io.venation.file.FileCommitter;
 import io.venation.file.FileSink;
+import io.venation.file.Owner;
 import io.venation.file.RawPath;
 import io.venation.file.TargetFileTree;
 import io.venation.hashing.FrameKernels;
@@ -24,8 +34,10 @@ import io.venation.session.ControlText;
 import io.venation.session.Session;
 import io.venation.session.SessionException;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.attribute.FileTime;
-import java.time.Instant;
 import java.util.Arrays;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -43,24 +55,52 @@ final class InboundFiles implements InboundContent {
     private final FileCommitter committer = new FileCommitter();
     private final byte[] hash = new byte[FrameKernels.DIGEST_LENGTH];
     private final byte[] expected = new byte[FrameKernels.DIGEST_LENGTH];
+    private final InboundRequest request;
+    /** Null unless the transfer is incremental. */
+    private final InboundChunks chunks;
+
     private FileSink file;
+    /** Frames of an abandoned file that are still to come. */
+    private long abandonedFrames;
+
+    private long unchangedCount;
     private long fileCount;
     private long byteCount;
     private boolean isEnded;
 
     InboundFiles(
-            final Session session, final TargetFileTree target, final FrameInput frames, final FrameKernels kernels) {
+            final Session session,
+            final InboundRequest request,
+            final TargetFileTree target,
+            final FrameInput frames,
+            final FrameKernels kernels) {
         this.session = session;
         this.target = target;
         this.frames = frames;
         fileHash = new FileHash(kernels);
+        this.request = request;
+        chunks = request.has(TransferFeature.INCREMENTAL)
+                ? new InboundChunks(session, kernels, fileHash, request.heap().share())
+                : null;
     }
 
     @Override
     public boolean isReadyFor(final int templateId) {
-        return expectedFrames() == 0
-                && committer.hasRoom()
-                && (templateId != FileCheckDecoder.TEMPLATE_ID || session.flush() == 1);
+        final boolean hasFrames = expectedFrames() == 0 || (templateId == FileAbortDecoder.TEMPLATE_ID && file != null);
+        return (isChunked() ? chunks.isReadyFor(templateId) : hasFrames) && committer.hasRoom() && request.flush();
+    }
+
+    private boolean isChunked() {
+        return chunks != null && chunks.isOpen();
+    }
+
+    @Override
+    public int doWork() throws IOException {
+        final int work = isChunked() ? chunks.doWork() : 0;
+        if (file != null && file.isForceDue()) {
+            committer.force(file);
+        }
+        return work;
     }
 
     @Override
@@ -73,13 +113,14 @@ final class InboundFiles implements InboundContent {
             throws IOException {
         final int blockLength = header.blockLength();
         final int version = header.version();
+        request.requireRequested(header);
         switch (header.templateId()) {
             case DirectoryBeginDecoder.TEMPLATE_ID -> {
                 final DirectoryBeginDecoder message =
                         new DirectoryBeginDecoder().wrap(buffer, offset, blockLength, version);
                 requireNoFile();
                 target.makeDirectory(
-                        path(message.pathLength(), message::getPath), announcedMode(session, message.mode()));
+                        request.entry(message.pathLength(), message::getPath), announcedMode(session, message.mode()));
             }
             case FileBeginDecoder.TEMPLATE_ID ->
                 onFileBegin(new FileBeginDecoder().wrap(buffer, offset, blockLength, version));
@@ -89,23 +130,45 @@ final class InboundFiles implements InboundContent {
                 final SymbolicLinkDecoder message =
                         new SymbolicLinkDecoder().wrap(buffer, offset, blockLength, version);
                 requireNoFile();
-                final FileTime modified = modified(message.modifiedSeconds(), message.modifiedNanos());
-                final byte[] path = path(message.pathLength(), message::getPath);
-                target.deferLink(path, linkText(message), modified);
+                final FileTime modified = EntryFields.modified(message.modifiedSeconds(), message.modifiedNanos());
+                final byte[] path = request.entry(message.pathLength(), message::getPath);
+                target.deferLink(
+                        path, EntryFields.linkText(message), modified, request.owner(message.uid(), message.gid()));
             }
             case DirectoryEndDecoder.TEMPLATE_ID -> {
                 final DirectoryEndDecoder message =
                         new DirectoryEndDecoder().wrap(buffer, offset, blockLength, version);
                 requireNoFile();
                 target.deferDirectory(
-                        path(message.pathLength(), message::getPath),
+                        request.entry(message.pathLength(), message::getPath),
                         message.mode(),
-                        modified(message.modifiedSeconds(), message.modifiedNanos()));
+                        EntryFields.modified(message.modifiedSeconds(), message.modifiedNanos()),
+                        request.owner(message.uid(), message.gid()));
             }
             case FileCheckDecoder.TEMPLATE_ID ->
                 onFileCheck(new FileCheckDecoder().wrap(buffer, offset, blockLength, version));
             case TransferEndDecoder.TEMPLATE_ID ->
                 onTransferEnd(new TransferEndDecoder().wrap(buffer, offset, blockLength, version));
+            case FileAbortDecoder.TEMPLATE_ID ->
+                onFileAbort(new FileAbortDecoder().wrap(buffer, offset, blockLength, version));
+            case ChangeCheckDecoder.TEMPLATE_ID ->
+                onChangeCheck(new ChangeCheckDecoder().wrap(buffer, offset, blockLength, version));
+            case ChunkedFileBeginDecoder.TEMPLATE_ID ->
+                onChunkedFileBegin(new ChunkedFileBeginDecoder().wrap(buffer, offset, blockLength, version));
+            case OfferDecoder.TEMPLATE_ID ->
+                chunks.onOffer(new OfferDecoder().wrap(buffer, offset, blockLength, version));
+            case ExcludeDecoder.TEMPLATE_ID ->
+                request.onExclude(new ExcludeDecoder().wrap(buffer, offset, blockLength, version));
+            case KeepDecoder.TEMPLATE_ID -> {
+                final KeepDecoder message = new KeepDecoder().wrap(buffer, offset, blockLength, version);
+                target.keep(request.entry(message.pathLength(), message::getPath));
+            }
+            case HardLinkDecoder.TEMPLATE_ID -> {
+                final HardLinkDecoder message = new HardLinkDecoder().wrap(buffer, offset, blockLength, version);
+                requireNoFile();
+                final byte[] path = request.entry(message.pathLength(), message::getPath);
+                target.deferHardLink(path, EntryFields.path(message.originalLength(), message::getOriginal));
+            }
             default -> throw InboundTransfer.unexpected(header);
         }
     }
@@ -113,30 +176,6 @@ final class InboundFiles implements InboundContent {
     /** Returns the mode that precedes the contents of a directory. An older sender announces none, which limits nothing. */
     static int announcedMode(final Session session, final int field) {
         return session.version() >= TransferProtocol.MODES_VERSION ? field : 0777;
-    }
-
-    private static byte[] path(final int length, final ControlText.Getter getter) {
-        return ControlText.bytes(length, RawPath.LENGTH_LIMIT, getter);
-    }
-
-    private static byte[] linkText(final SymbolicLinkDecoder message) {
-        final byte[] text = ControlText.bytes(message.textLength(), RawPath.LENGTH_LIMIT, message::getText);
-        for (final byte b : text) {
-            if (b == 0) {
-                throw new SessionException("text of a symbolic link contains a NUL byte");
-            }
-        }
-        if (text.length == 0) {
-            throw new SessionException("text of a symbolic link is empty");
-        }
-        return text;
-    }
-
-    private static FileTime modified(final long seconds, final long nanos) {
-        if (seconds < Instant.MIN.getEpochSecond() || seconds > Instant.MAX.getEpochSecond() || nanos > 999_999_999) {
-            throw new SessionException("modification time of " + seconds + " s and " + nanos + " ns is invalid");
-        }
-        return FileTime.from(Instant.ofEpochSecond(seconds, nanos));
     }
 
     private void requireNoFile() {
@@ -153,10 +192,10 @@ final class InboundFiles implements InboundContent {
         requireNoFile();
         final long length = message.length();
         final int mode = message.mode();
-        final FileTime modified = modified(message.modifiedSeconds(), message.modifiedNanos());
+        final FileTime modified = EntryFields.modified(message.modifiedSeconds(), message.modifiedNanos());
         final FileTime since = FileTime.fromMillis(System.currentTimeMillis() - message.elapsedMillis());
         final boolean isInPlace =
-                target.isInPlace(path(message.pathLength(), message::getPath), length, mode, modified, since);
+                target.isInPlace(request.entry(message.pathLength(), message::getPath), length, mode, modified, since);
         session.out().begin(new FileCheckReplyEncoder()).isInPlace(isInPlace ? BooleanType.T : BooleanType.F);
         session.out().end();
         session.flush();
@@ -170,8 +209,68 @@ final class InboundFiles implements InboundContent {
                     "file announced at sequence=" + message.firstSequence() + " with length=" + message.length()
                             + ": expected sequence=" + frames.count());
         }
-        file = target.beginFile(path(message.pathLength(), message::getPath), message.length());
+        file = target.beginFile(request.entry(message.pathLength(), message::getPath), message.length());
         fileHash.begin(message.length());
+    }
+
+    private void onChangeCheck(final ChangeCheckDecoder message) {
+        final ByteBuffer files = ByteBuffer.wrap(ControlText.bytes(
+                        message.filesLength(), TransferProtocol.CHECK_LENGTH_LIMIT, message::getFiles))
+                .order(ByteOrder.LITTLE_ENDIAN);
+        final byte[] states = new byte[files.capacity() / TransferProtocol.CHECK_HEADER_LENGTH];
+        int count = 0;
+        try {
+            while (files.hasRemaining()) {
+                final long stamp = files.getLong();
+                final Owner owner = request.owner(files.getInt(), files.getInt());
+                final byte[] path = new byte[files.getChar()];
+                files.get(path);
+                states[count++] = state(path, stamp, owner);
+            }
+        } catch (final BufferUnderflowException _) {
+            throw new SessionException(FailureCode.PROTOCOL_VIOLATION, "a list of files is malformed");
+        }
+        session.out().begin(new ChangeCheckReplyEncoder()).putStates(states, 0, count);
+        session.out().end();
+    }
+
+    private byte state(final byte[] path, final long stamp, final Owner owner) {
+        if (!target.keepIfUnchanged(path, EntryFields.stamp(stamp), owner)) {
+            return target.oldLength(path) > 0 ? TransferProtocol.CHANGED : TransferProtocol.MISSING;
+        }
+        request.countEntry();
+        unchangedCount++;
+        return TransferProtocol.UNCHANGED;
+    }
+
+    private void onChunkedFileBegin(final ChunkedFileBeginDecoder message) throws IOException {
+        requireNoFile();
+        if (message.length() < 0) {
+            throw new SessionException(
+                    FailureCode.PROTOCOL_VIOLATION, "file announced with length=" + message.length());
+        }
+        final byte[] path = request.entry(message.pathLength(), message::getPath);
+        file = target.beginFile(path, message.length());
+        fileHash.begin(message.length());
+        chunks.begin(target, path, file);
+    }
+
+    private void onFileAbort(final FileAbortDecoder message) {
+        abandonedFrames = message.frameCount() - frames.count();
+        if (file == null || abandonedFrames < 0 || abandonedFrames > (isChunked() ? 0 : file.remainingFrames())) {
+            throw outOfOrder("no open file can end at sequence " + message.frameCount());
+        }
+        file.discard();
+        endFile();
+        session.out().begin(new FileAbortReplyEncoder()).frameCount(message.frameCount());
+        session.out().end();
+    }
+
+    private void endFile() {
+        file = null;
+        if (isChunked()) {
+            chunks.end();
+        }
     }
 
     private void onFileEnd(final FileEndDecoder message) {
@@ -180,13 +279,16 @@ final class InboundFiles implements InboundContent {
         }
         message.getHash(expected, 0, expected.length);
         fileHash.end(hash);
-        if (message.length() != file.length() || !Arrays.equals(hash, expected)) {
+        if (message.length() != file.length() || file.remainingBytes() > 0 || !Arrays.equals(hash, expected)) {
             throw new SessionException(RawPath.printable(file.path()) + ": its hash differs from the sender's");
         }
         fileCount++;
         byteCount += file.length();
-        committer.commit(file, message.mode(), modified(message.modifiedSeconds(), message.modifiedNanos()));
-        file = null;
+        file.owner(request.owner(message.uid(), message.gid()));
+        file.stamp(request.indexStamp(message.stamp()));
+        committer.commit(
+                file, message.mode(), EntryFields.modified(message.modifiedSeconds(), message.modifiedNanos()));
+        endFile();
     }
 
     private void onTransferEnd(final TransferEndDecoder message) {
@@ -200,18 +302,30 @@ final class InboundFiles implements InboundContent {
         }
         message.getChainHead(expected, 0, expected.length);
         frames.requireChainHead(expected);
+        if (request.onEnd(message.unreadCount())) {
+            target.confirmCompleteScan();
+        }
         isEnded = true;
     }
 
     @Override
     public int expectedFrames() {
         committer.check();
-        return file == null ? 0 : (int) Math.min(FrameImage.BATCH_LIMIT, file.remainingFrames());
+        return isChunked()
+                ? chunks.expectedFrames()
+                : (int) Math.min(FrameImage.BATCH_LIMIT, file == null ? abandonedFrames : file.remainingFrames());
     }
 
     @Override
     public String put(final FrameBlock block) throws IOException {
         final int count = block.count();
+        if (file == null) {
+            abandonedFrames -= count;
+            return null;
+        }
+        if (isChunked()) {
+            return chunks.put(block);
+        }
         long bytes = Math.min((long) count * FrameKernels.FRAME_LENGTH, file.remainingBytes());
         for (int i = 0; i < count; i++) {
             final int payloadLength = (int) Math.min(FrameKernels.FRAME_LENGTH, bytes);
@@ -222,15 +336,12 @@ final class InboundFiles implements InboundContent {
         }
         file.write(block.byteBuffers(), count);
         fileHash.add(block.receipts() + ReceiptLayout.DIGEST_OFFSET, block.receiptStride(), count);
-        if (file.isForceDue()) {
-            committer.force(file);
-        }
         return null;
     }
 
     @Override
     public String afterRejection() {
-        return RawPath.printable(file.path()) + " is not written";
+        return file == null ? "its file was abandoned" : RawPath.printable(file.path()) + " is not written";
     }
 
     @Override
@@ -280,7 +391,12 @@ final class InboundFiles implements InboundContent {
 
     @Override
     public long sharedCount() {
-        return 0;
+        return chunks == null ? 0 : chunks.sharedCount();
+    }
+
+    @Override
+    public long unchangedCount() {
+        return unchangedCount;
     }
 
     @Override
@@ -295,6 +411,6 @@ final class InboundFiles implements InboundContent {
             file = null;
         }
         committer.close();
-        CloseHelper.quietClose(target);
+        CloseHelper.quietCloseAll(chunks, target);
     }
 }

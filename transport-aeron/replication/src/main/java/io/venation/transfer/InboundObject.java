@@ -60,6 +60,7 @@ final class InboundObject implements InboundContent {
     }
 
     private final Session session;
+    private final InboundRequest request;
     private final FrameInput frames;
     private final RootedStore store;
     private final StoreSpace space;
@@ -102,12 +103,14 @@ final class InboundObject implements InboundContent {
      */
     InboundObject(
             final Session session,
+            final InboundRequest request,
             final FrameInput frames,
             final ReceiveOptions.Store target,
             final Suite suite,
             final FrameKernels kernels,
             final StoreSpace space) {
         this.session = session;
+        this.request = request;
         this.frames = frames;
         this.store = target.frames();
         this.suite = suite;
@@ -211,6 +214,7 @@ final class InboundObject implements InboundContent {
 
     /** Starts the check of all frames reachable from the root. */
     private void onEnd(final ObjectEndDecoder message) {
+        request.onEnd(message.unreadCount());
         if (message.frameCount() != frames.count() || message.offeredCount() != offeredCount) {
             throw new SessionException("the transfer ended with " + frames.count() + " frames of " + offeredCount
                     + " offered, the sender counts " + message.frameCount() + " of " + message.offeredCount());

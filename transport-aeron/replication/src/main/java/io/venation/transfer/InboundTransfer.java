@@ -13,6 +13,8 @@ import io.venation.file.FileCommitter;
 import io.venation.file.RawPath;
 import io.venation.file.SourceMark;
 import io.venation.file.TargetFileTree;
+import io.venation.file.TargetOptions;
+import io.venation.file.TargetPreview;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Suite;
@@ -28,6 +30,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -53,6 +56,8 @@ final class InboundTransfer implements SessionHandler {
     private final Session session;
     private final SessionContext context;
     private final ReceiveOptions options;
+    private final ReceivePolicy policy;
+    private final HeapBudget heap;
     private final VerifyPool pool;
     private final StoreSpace space;
     private final long startNs;
@@ -60,6 +65,10 @@ final class InboundTransfer implements SessionHandler {
     private FrameInput frames;
     /** Null before the request. */
     private InboundContent content;
+    /** Null before the request. */
+    private InboundRequest requested;
+
+    private boolean isFinished;
 
     private byte[] name = new byte[0];
     private long turnNs;
@@ -69,11 +78,15 @@ final class InboundTransfer implements SessionHandler {
             final Session session,
             final SessionContext context,
             final ReceiveOptions options,
+            final ReceivePolicy policy,
+            final HeapBudget heap,
             final VerifyPool pool,
             final StoreSpace space) {
         this.session = session;
         this.context = context;
         this.options = options;
+        this.policy = policy;
+        this.heap = heap;
         this.pool = pool;
         this.space = space;
         startNs = context.clock().nanoTime();
@@ -127,18 +140,20 @@ final class InboundTransfer implements SessionHandler {
     private void onRequest(final TransferRequestDecoder request) throws IOException {
         name = ControlText.bytes(request.nameLength(), RawPath.LENGTH_LIMIT, request::getName);
         final int mode = InboundFiles.announcedMode(session, request.mode());
+        requested = new InboundRequest(session, request, heap.share());
+        if (policy.isPreviewOnly() && !requested.has(TransferFeature.DRY_RUN)) {
+            throw new SessionException("this receiver accepts only dry runs: send with --dry-run");
+        }
         content = switch (options.target()) {
             case final ReceiveOptions.Folder folder -> {
                 final boolean isFile = isFile(request);
-                session.requireAllowed(Permission.Kind.SEND, folder.root().toString());
+                policy.require(session, requested.features(), folder.root());
                 yield files(folder.root(), isFile ? folder.fileName() : new byte[0], isFile, mode, null);
             }
             case final ReceiveOptions.Inbox inbox -> {
                 final boolean isFile = isFile(request);
                 if (RawPath.defect(name) == null) { // otherwise the target refuses the name
-                    session.requireAllowed(
-                            Permission.Kind.SEND,
-                            inbox.root().resolve(RawPath.relative(name)).toString());
+                    policy.require(session, requested.features(), inbox.root().resolve(RawPath.relative(name)));
                 }
                 final byte[] source = new byte[FrameKernels.DIGEST_LENGTH];
                 request.getSource(source, 0, source.length);
@@ -175,7 +190,11 @@ final class InboundTransfer implements SessionHandler {
     private InboundContent files(
             final Path root, final byte[] top, final boolean isFile, final int mode, final SourceMark origin)
             throws IOException {
-        final TargetFileTree target = new TargetFileTree(root, top, isFile, origin);
+        final TargetOptions targetOptions = requested.targetOptions(isFile);
+        if (requested.has(TransferFeature.DRY_RUN)) {
+            return new InboundPreview(requested, new TargetPreview(root, top, isFile, origin, targetOptions));
+        }
+        final TargetFileTree target = new TargetFileTree(root, top, isFile, origin, targetOptions);
         try {
             if (!isFile) {
                 target.begin(mode);
@@ -184,21 +203,25 @@ final class InboundTransfer implements SessionHandler {
             CloseHelper.quietClose(target);
             throw e;
         }
-        return new InboundFiles(session, target, frames, context.kernels());
+        return new InboundFiles(session, requested, target, frames, context.kernels());
     }
 
     private InboundContent object(final ReceiveOptions.Store store) {
+        if (!requested.features().isEmpty()) {
+            throw new SessionException("this receiver keeps a store: send without "
+                    + TransferFeature.options(requested.features()) + ", or start it with --into DIR");
+        }
         final Suite suite = session.peerSuite();
         if (store.suite().digestAlgorithm() != suite.digestAlgorithm()) {
             throw new SessionException("suite mismatch: the sender seals with " + suite.label()
                     + ", the receiver's store has " + store.suite().label());
         }
-        return new InboundObject(session, frames, store, suite, context.kernels(), space);
+        return new InboundObject(session, requested, frames, store, suite, context.kernels(), space);
     }
 
     @Override
     public int onTurn() throws IOException {
-        if (session.flush() == 0) {
+        if (session.flush() == 0 || requested != null && !requested.flush()) {
             return noteSilence(0);
         }
         if (content == null) {
@@ -207,7 +230,7 @@ final class InboundTransfer implements SessionHandler {
         if (content.isEnded()) {
             return finish();
         }
-        final int work = frames.poll(content);
+        final int work = frames.poll(content) + content.doWork();
         // If no frame is expected, the remaining messages can still give the reason of the sender.
         if (work == 0 && frames.isClosed() && content.expectedFrames() > 0) {
             throw session.gone();
@@ -231,14 +254,21 @@ final class InboundTransfer implements SessionHandler {
     }
 
     private int finish() throws IOException {
-        if (!content.finish()) {
+        isFinished = isFinished || content.finish();
+        if (!isFinished) {
             return content.isBusy() ? 1 : 0;
         }
-        frames.commit();
+        if (!requested.flush()) {
+            return 0;
+        }
+        if (!requested.has(TransferFeature.DRY_RUN)) {
+            frames.commit();
+        }
         final byte[] head = frames.chainHead();
         session.out()
                 .begin(new CompleteEncoder())
                 .frameCount(frames.count())
+                .deletedCount(requested.deletedCount())
                 .refusedModeCount(content.refusedModeCount())
                 .putChainHead(head, 0, head.length);
         session.out().end();
@@ -270,25 +300,37 @@ final class InboundTransfer implements SessionHandler {
 
     @Override
     public void release() {
-        CloseHelper.quietCloseAll(frames, content);
+        CloseHelper.quietCloseAll(frames, content, requested);
     }
 
     @Override
     public void onEnd(final SessionException failure) {
-        options.onEnd()
-                .accept(new TransferSummary(
-                        session.address(),
-                        RawPath.printable(name),
-                        content == null ? 0 : content.byteCount(),
-                        content == null ? 0 : content.fileCount(),
-                        frames == null ? 0 : frames.count(),
-                        content == null ? 0 : content.sharedCount(),
-                        context.clock().nanoTime() - startNs,
-                        TransferSummary.rejected(failure),
-                        TransferSummary.label(context.kernels()),
-                        frames == null ? new byte[FrameKernels.DIGEST_LENGTH] : frames.chainHead(),
-                        content == null || failure != null ? null : content.root(),
-                        failure == null ? null : failure.getMessage(),
-                        session.path()));
+        final TransferSummary summary = new TransferSummary(
+                session.address(),
+                RawPath.printable(name),
+                content == null ? 0 : content.byteCount(),
+                content == null ? 0 : content.fileCount(),
+                frames == null ? 0 : frames.count(),
+                content == null ? 0 : content.sharedCount(),
+                context.clock().nanoTime() - startNs,
+                TransferSummary.rejected(failure),
+                TransferSummary.label(context.kernels()),
+                frames == null ? new byte[FrameKernels.DIGEST_LENGTH] : frames.chainHead(),
+                content == null || failure != null ? null : content.root(),
+                failure == null ? null : failure.getMessage(),
+                session.path());
+        final long sentBytes = TransferDetails.sentBytes(session, summary.frames());
+        options.onEnd().accept(summary);
+        policy.onEnd()
+                .accept(
+                        summary,
+                        content == null
+                                ? new TransferDetails(Set.of(), sentBytes, 0, 0, 0)
+                                : new TransferDetails(
+                                        requested.features(),
+                                        sentBytes,
+                                        content.unchangedCount(),
+                                        requested.deletedCount(),
+                                        requested.failedCount()));
     }
 }

@@ -46,6 +46,7 @@ final class OfferWindow implements FrameSink, AutoCloseable {
     private final long digests =
             arena.allocate((long) LIMIT * DIGEST_LENGTH, Long.BYTES).address();
     private final int[] slots = new int[LIMIT];
+    private final short[] lengths = new short[LIMIT];
     private final long[] blocks = new long[LIMIT / BLOCK_COUNT];
     private final int[] freeSlots = new int[LIMIT];
     /** Hash table by the first bytes of a digest: 1 + the last position with that digest. */
@@ -105,13 +106,33 @@ final class OfferWindow implements FrameSink, AutoCloseable {
         if (last >= 0 && next - last <= LIMIT && OffHeap.isSame(digest, digest(last), DIGEST_LENGTH)) {
             return false;
         }
+        append(digest, frame);
+        recent[place] = next;
+        return true;
+    }
+
+    /** Adds the chunk of a file, even if it repeats an earlier one. {@code frame} contains it, followed by zeros. */
+    void addChunk(final long digest, final long frame, final int length) {
+        lengths[index(next)] = (short) length;
+        append(digest, frame);
+    }
+
+    /** Copies the lengths of the oldest chunks that are not offered yet to an array, as u16. */
+    void chunkLengths(final int count, final byte[] target) {
+        for (int i = 0; i < count; i++) {
+            final short length = lengths[index(announced + i)];
+            target[2 * i] = (byte) length;
+            target[2 * i + 1] = (byte) (length >> 8);
+        }
+    }
+
+    private void append(final long digest, final long frame) {
         if (!hasRoom(1)) {
             throw new IllegalStateException("oldest=" + oldest + " next=" + next + ": no room");
         }
         OffHeap.copy(digest, digest(next), DIGEST_LENGTH);
         slots[index(next)] = frame == FrameSource.NOT_FOUND ? IN_SOURCE : keep(frame);
-        recent[place] = ++next;
-        return true;
+        next++;
     }
 
     private int keep(final long frame) {

@@ -1,8 +1,10 @@
 package io.venation.transfer;
 
+import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.codec.transfer.OfferReplyDecoder;
 import io.venation.receipt.Digest;
 import java.io.IOException;
+import org.agrona.DirectBuffer;
 
 /** Sends the content of a transfer in the form that the receiver stores. One thread: the sending agent. */
 interface OutboundContent extends AutoCloseable {
@@ -17,6 +19,16 @@ interface OutboundContent extends AutoCloseable {
 
     /** Receives the reply to the oldest question about a file. */
     void onFileCheckReply(boolean isInPlace);
+
+    /** Receives any other message. */
+    default void onMessage(final MessageHeaderDecoder header, final DirectBuffer buffer, final int offset) {
+        throw OutboundTransfer.unexpected(header);
+    }
+
+    /** Returns the number of files that were not read, because an earlier transfer has verified them. */
+    default long unchangedCount() {
+        return 0;
+    }
 
     /** Returns whether this session has sent data that need not be sent again after an interruption. */
     boolean hasProgressed();

@@ -1,40 +1,44 @@
 package io.venation.transfer;
 
-import io.venation.aeron.FrameBatch;
 import io.venation.codec.session.FailureCode;
+import io.venation.codec.session.MessageHeaderDecoder;
+import io.venation.codec.transfer.ChangeCheckReplyDecoder;
 import io.venation.codec.transfer.DirectoryBeginEncoder;
 import io.venation.codec.transfer.DirectoryEndEncoder;
-import io.venation.codec.transfer.FileBeginEncoder;
+import io.venation.codec.transfer.EntryOutcome;
+import io.venation.codec.transfer.EntryReportDecoder;
+import io.venation.codec.transfer.ExcludeEncoder;
+import io.venation.codec.transfer.FileAbortReplyDecoder;
 import io.venation.codec.transfer.FileCheckEncoder;
-import io.venation.codec.transfer.FileEndEncoder;
+import io.venation.codec.transfer.FilePreviewEncoder;
+import io.venation.codec.transfer.HardLinkEncoder;
+import io.venation.codec.transfer.KeepEncoder;
 import io.venation.codec.transfer.OfferReplyDecoder;
 import io.venation.codec.transfer.SymbolicLinkEncoder;
 import io.venation.codec.transfer.TransferEndEncoder;
+import io.venation.file.EntryState;
 import io.venation.file.FileState;
 import io.venation.file.FileTreeWalk;
+import io.venation.file.OmittedEntries;
 import io.venation.file.RawPath;
 import io.venation.file.internal.CopiedModes;
-import io.venation.frame.LatticeFrame;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
+import io.venation.session.ControlText;
 import io.venation.session.Session;
 import io.venation.session.SessionException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.function.Consumer;
 import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
 
 /**
- * Sends a file or directory to a receiver that writes files. It announces each entry, and then fills, seals and commits
- * the frames of a file. If a file changes while it is read, the transfer ends with an error that names the file.
+ * Sends a file or directory to a receiver that writes files. It announces each entry, and {@link OutboundFile} sends the contents.
  *
  * <p>To continue an interrupted transfer, it first asks about the files that it has sent before, without waiting for the
  * replies. It then skips those that are in place.
@@ -42,84 +46,135 @@ import org.agrona.CloseHelper;
  * <p>One thread: the sending agent. Allocates nothing per frame.
  */
 final class OutboundFiles implements OutboundContent {
+    /** A turn ends after this much work, in messages and frames. */
+    private static final int TURN_LIMIT = 64;
+
     private final Session session;
     private final FrameOutput frames;
     private final Path root;
-    private final boolean rootIsFile;
+    private final SendOptions options;
+    private final Consumer<String> onWarning;
     private final FileTreeWalk walk;
     private final SentFiles sent;
     private final CopiedModes modes;
+    private final OutboundFile file;
+    private final HardLinks hardLinks = new HardLinks();
+    /** Null unless only changes are sent. */
+    private final ChangedFiles changes;
+    /** Null unless only changes are sent. */
+    private final OutboundChunks chunks;
+    /** Patterns that the receiver needs for deletion, and does not have yet. */
+    private final Queue<byte[]> excludes = new ArrayDeque<>();
+    /** Paths that the receiver must not delete, and does not have yet. */
+    private final Queue<byte[]> keeps = new ArrayDeque<>();
     /** Visits the files about which it asks the receiver; null when it has visited all. */
     private FileTreeWalk checkWalk;
-
-    private final FileHash fileHash;
-    private final byte[] hash = new byte[FrameKernels.DIGEST_LENGTH];
+    /** The walk that has moved last. */
+    private FileTreeWalk movedWalk;
 
     private final DirectoryBeginEncoder directoryBegin = new DirectoryBeginEncoder();
     private final FileCheckEncoder fileCheck = new FileCheckEncoder();
-    private final FileBeginEncoder fileBegin = new FileBeginEncoder();
-    private final FileEndEncoder fileEnd = new FileEndEncoder();
     private final SymbolicLinkEncoder symbolicLink = new SymbolicLinkEncoder();
     private final DirectoryEndEncoder directoryEnd = new DirectoryEndEncoder();
 
-    private Path file;
-    private Path filePlace;
-    private FileChannel fileChannel;
-    private FileState fileState;
-    private long fileKey;
-    private long fileLength;
-    private long filePosition;
     private long fileCount;
     private volatile long byteCount;
     /** Counts the files that are in place from an earlier session. */
     private long keptCount;
 
     private volatile long keptBytes;
+    /** Counts the entries that the receiver could not write. */
+    private long refusedCount;
+
     private boolean hasProgressed;
+    private boolean isWalked;
     private boolean isSent;
 
     OutboundFiles(
             final Session session,
             final FrameOutput frames,
             final Path root,
+            final SendOptions options,
             final SentFiles sent,
             final FrameKernels kernels,
+            final DigestAlgorithm algorithm,
             final Consumer<String> onWarning) {
         this.session = session;
         this.frames = frames;
         this.root = root;
-        rootIsFile = Files.isRegularFile(root);
+        this.options = options;
         this.sent = sent;
+        this.onWarning = onWarning;
         modes = new CopiedModes(session.version() >= TransferProtocol.MODES_VERSION, onWarning);
         sent.begin();
-        walk = new FileTreeWalk(root);
+        walk = new FileTreeWalk(root, options.source(), options.omitted());
+        movedWalk = walk;
         if (!sent.isEmpty() && session.version() >= TransferProtocol.FILE_CHECK_VERSION) {
-            checkWalk = new FileTreeWalk(root);
+            checkWalk = new FileTreeWalk(root, options.source(), new OmittedEntries());
         }
-        fileHash = new FileHash(kernels);
+        final boolean sendsChanges = options.has(TransferFeature.INCREMENTAL) && !options.has(TransferFeature.DRY_RUN);
+        changes = sendsChanges ? new ChangedFiles(session, root, options) : null;
+        chunks = sendsChanges ? new OutboundChunks(session, frames, kernels, algorithm) : null;
+        file = new OutboundFile(
+                session,
+                frames,
+                sendsChanges ? changes.walk() : walk,
+                options,
+                modes,
+                new FileHash(kernels),
+                chunks,
+                this::onFileSent);
+        if (options.has(TransferFeature.DELETE)) {
+            excludes.addAll(options.source().excludes().patterns());
+        }
     }
 
     @Override
     public int doWork() throws IOException {
-        if (session.flush() == 0 || !frames.flush()) {
+        int total = 0;
+        int work;
+        do {
+            work = file.isIdle() ? step() : file.doWork();
+            total += work;
+        } while (work > 0 && total < TURN_LIMIT && !isSent);
+        return total;
+    }
+
+    /** Writes at most one message. */
+    private int step() throws IOException {
+        if (session.flush() == 0) {
             return 0;
-        }
-        if (file != null) {
-            return sendFile();
         }
         if (checkWalk != null) {
             checkNextFile();
-            return 1;
-        }
-        if (!sent.hasAllReplies()) {
+        } else if (!sent.hasAllReplies()) {
             return 0;
+        } else if (!excludes.isEmpty()) {
+            final byte[] pattern = excludes.remove();
+            session.out().begin(new ExcludeEncoder()).putPattern(pattern, 0, pattern.length);
+            session.out().end();
+        } else if (!keeps.isEmpty()) {
+            final byte[] path = keeps.remove();
+            session.out().begin(new KeepEncoder()).putPath(path, 0, path.length);
+            session.out().end();
+        } else if (changes != null && changes.hasChanged()) {
+            movedWalk = changes.walk();
+            if (changes.seek()) {
+                file.begin(filePath(movedWalk), changes.hasOldCopy());
+            }
+        } else if (!isWalked && (changes == null || changes.hasRoom())) {
+            sendNextEntry();
+        } else if (changes != null && !changes.isEmpty()) {
+            return changes.flush();
+        } else {
+            end();
         }
-        sendNextEntry();
         return 1;
     }
 
     /** Asks whether the next file is in place, if it was sent before and has not changed. */
     private void checkNextFile() throws IOException {
+        movedWalk = checkWalk;
         if (!checkWalk.next()) {
             checkWalk.close();
             checkWalk = null;
@@ -128,15 +183,14 @@ final class OutboundFiles implements OutboundContent {
         if (checkWalk.kind() != FileTreeWalk.Kind.FILE) {
             return;
         }
-        final byte[] relative = relative(checkWalk.path());
-        final FileState state = fileState(checkWalk.place());
-        final long key = sent.key(relative, state);
+        final byte[] relative = filePath(checkWalk);
+        final EntryState state = checkWalk.state();
+        final long key = SentFiles.key(relative, state);
         if (sent.isSent(key)) {
-            final int mode = state.modeWithoutAcl(checkWalk.place());
             session.out()
                     .begin(fileCheck)
                     .length(state.size())
-                    .mode(mode & CopiedModes.FILE_BITS)
+                    .mode(expectedMode(checkWalk))
                     .modifiedSeconds(state.modified().getEpochSecond())
                     .modifiedNanos(state.modified().getNano())
                     .elapsedMillis(sent.elapsedMillis())
@@ -146,161 +200,186 @@ final class OutboundFiles implements OutboundContent {
         }
     }
 
-    private byte[] relative(final Path path) {
-        return rootIsFile ? RawPath.name(path) : RawPath.relative(root, path);
+    /** Returns the mode that the copy of a file would get, without opening the file. */
+    private static int expectedMode(final FileTreeWalk at) {
+        try {
+            return FileState.of(at.place()).modeWithoutAcl(at.place()) & CopiedModes.FILE_BITS;
+        } catch (final IOException _) { // the attempt to read the file reports this
+            return at.state().mode() & CopiedModes.FILE_BITS;
+        }
+    }
+
+    private byte[] filePath(final FileTreeWalk at) {
+        return at.relative().length == 0 ? RawPath.name(root) : at.relative();
     }
 
     private void sendNextEntry() throws IOException {
+        movedWalk = walk;
         if (!walk.next()) {
-            final byte[] head = frames.chainHead();
-            session.out()
-                    .begin(new TransferEndEncoder())
-                    .frameCount(frames.count())
-                    .fileCount(fileCount)
-                    .byteCount(byteCount)
-                    .putChainHead(head, 0, head.length);
-            session.out().end();
-            isSent = true;
+            isWalked = true;
+            options.omitted().skipped().forEach(entry -> keep(entry.path().getBytes(StandardCharsets.UTF_8)));
             return;
         }
-        final Path path = walk.path();
-        final byte[] relative = relative(path);
+        final byte[] relative = walk.relative();
+        final EntryState state = walk.state();
         switch (walk.kind()) {
             case DIRECTORY_BEGIN -> {
                 if (relative.length > 0) {
-                    final int mode = FileState.of(walk.place(), LinkOption.NOFOLLOW_LINKS)
-                            .modeWithoutAcl(walk.place());
-                    session.out().begin(directoryBegin).mode(mode).putPath(relative, 0, relative.length);
+                    session.out()
+                            .begin(directoryBegin)
+                            .mode(walk.directoryMode())
+                            .putPath(relative, 0, relative.length);
                     session.out().end();
                 }
+                if (walk.isOtherFileSystem()) {
+                    keep(relative);
+                }
             }
-            case FILE -> beginFile(path, relative);
+            case FILE -> visitFile(filePath(walk), state);
             case LINK -> {
-                final byte[] text = RawPath.linkText(walk.place());
-                final Instant modified = walk.attributes().lastModifiedTime().toInstant();
                 session.out()
                         .begin(symbolicLink)
-                        .modifiedSeconds(modified.getEpochSecond())
-                        .modifiedNanos(modified.getNano())
+                        .modifiedSeconds(state.modified().getEpochSecond())
+                        .modifiedNanos(state.modified().getNano())
+                        .uid(options.uid(state))
+                        .gid(options.gid(state))
                         .putPath(relative, 0, relative.length)
-                        .putText(text, 0, text.length);
+                        .putText(walk.linkText(), 0, walk.linkText().length);
                 session.out().end();
             }
             case DIRECTORY_END -> {
-                final FileState state = FileState.of(walk.place());
-                final int mode = modes.ofSource(path, walk.place(), state);
                 session.out()
                         .begin(directoryEnd)
-                        .mode(modes.ofDirectory(path, mode))
+                        .mode(modes.ofDirectory(walk))
                         .modifiedSeconds(state.modified().getEpochSecond())
                         .modifiedNanos(state.modified().getNano())
+                        .uid(options.uid(state))
+                        .gid(options.gid(state))
                         .putPath(relative, 0, relative.length);
                 session.out().end();
             }
         }
     }
 
-    private void beginFile(final Path path, final byte[] relative) throws IOException {
-        filePlace = walk.place();
-        fileState = fileState(filePlace);
-        fileKey = sent.key(relative, fileState);
-        if (sent.isInPlace(fileKey)) {
+    private void keep(final byte[] relative) {
+        if (options.has(TransferFeature.DELETE) && RawPath.defect(relative) == null) {
+            keeps.add(relative);
+        }
+    }
+
+    private void visitFile(final byte[] path, final EntryState state) throws IOException {
+        final byte[] original = hardLinks.takeOriginal(state);
+        if (original != null) {
+            session.out()
+                    .begin(new HardLinkEncoder())
+                    .putPath(path, 0, path.length)
+                    .putOriginal(original, 0, original.length);
+            session.out().end();
+        } else if (options.has(TransferFeature.DRY_RUN)) {
+            preview(path, state);
+        } else if (sent.isInPlace(path, state)) {
             keptCount++;
-            keptBytes += fileState.size();
-            return;
+            keptBytes += state.size();
+            addOriginal(path, state);
+        } else if (changes != null) {
+            changes.ask(walk.relative(), state);
+            addOriginal(path, state);
+        } else {
+            file.begin(path, false);
         }
-        file = path;
-        fileChannel = rootIsFile
-                ? FileChannel.open(filePlace, StandardOpenOption.READ)
-                : FileChannel.open(filePlace, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
-        fileLength = fileState.size();
-        filePosition = 0;
-        fileHash.begin(fileLength);
-        session.out()
-                .begin(fileBegin)
-                .length(fileLength)
-                .firstSequence(frames.count())
-                .putPath(relative, 0, relative.length);
-        session.out().end();
     }
 
-    private FileState fileState(final Path place) throws IOException {
-        return rootIsFile ? FileState.of(place) : FileState.of(place, LinkOption.NOFOLLOW_LINKS);
+    private void preview(final byte[] path, final EntryState state) throws IOException {
+        if (walk.checkReadable()) {
+            session.out()
+                    .begin(new FilePreviewEncoder())
+                    .length(state.size())
+                    .mode(expectedMode(walk))
+                    .modifiedSeconds(state.modified().getEpochSecond())
+                    .modifiedNanos(state.modified().getNano())
+                    .stamp(FileStamp.of(state))
+                    .uid(options.uid(state))
+                    .gid(options.gid(state))
+                    .putPath(path, 0, path.length);
+            session.out().end();
+            addOriginal(path, state);
+        }
     }
 
-    private int sendFile() throws IOException {
-        final long remaining = fileLength - filePosition;
-        if (filePosition == 0 && fileState.mayChangeUnseen()) {
-            return 0;
+    private void addOriginal(final byte[] path, final EntryState state) {
+        if (options.has(TransferFeature.HARD_LINKS)) {
+            hardLinks.add(path, state);
         }
-        if (remaining == 0) {
-            endFile();
-            return 1;
-        }
-        final FrameBatch batch =
-                frames.claim((int) Math.min(FrameBatch.LIMIT, Math.ceilDiv(remaining, LatticeFrame.LENGTH)));
-        if (batch == null) {
-            return 0;
-        }
-        try {
-            fill(batch);
-            batch.seal();
-        } catch (final IOException | RuntimeException e) {
-            batch.abort();
-            throw e;
-        }
-        fileHash.add(frames.receipts() + ReceiptLayout.DIGEST_OFFSET, SealedFrameLayout.STRIDE, batch.count());
-        return frames.commit();
     }
 
-    private void fill(final FrameBatch batch) throws IOException {
-        final int count = batch.count();
-        final ByteBuffer[] payloads = batch.byteBuffers();
-        long bytes = 0;
-        for (int i = 0; i < count; i++) {
-            final int length = (int) Math.min(LatticeFrame.LENGTH, fileLength - filePosition - bytes);
-            payloads[i].limit(payloads[i].position() + length);
-            batch.payloadLength(i, length);
-            bytes += length;
-        }
-        final ByteBuffer last = payloads[count - 1];
-        while (last.hasRemaining()) {
-            if (fileChannel.read(payloads, 0, count) < 0) {
-                throw changed();
-            }
-        }
-        filePosition += bytes;
-    }
-
-    private void endFile() throws IOException {
-        final int mode = modes.ofSource(file, filePlace, fileState);
-        if (!fileState(filePlace).equals(fileState)) {
-            throw changed();
-        }
-        fileHash.end(hash);
-        session.out()
-                .begin(fileEnd)
-                .length(fileLength)
-                .mode(modes.ofFile(file, mode))
-                .modifiedSeconds(fileState.modified().getEpochSecond())
-                .modifiedNanos(fileState.modified().getNano())
-                .putHash(hash, 0, hash.length);
-        session.out().end();
+    private void onFileSent(final byte[] path, final EntryState state) {
         fileCount++;
-        byteCount += fileLength;
-        hasProgressed |= sent.add(fileKey);
-        closeFile();
+        byteCount += state.size();
+        hasProgressed |= sent.add(SentFiles.key(path, state));
+        if (changes == null) {
+            addOriginal(path, state);
+        } else {
+            changes.onSent();
+        }
     }
 
-    private SessionException changed() {
-        return new SessionException(file() + " changed while it was read: send it again when it no longer changes");
+    private void end() {
+        final long unreadCount = options.omitted().failedCount() - refusedCount;
+        if (unreadCount > 0 && options.has(TransferFeature.DELETE)) {
+            onWarning.accept("--delete removes nothing, because a part of the source could not be read");
+        }
+        final byte[] head = frames.chainHead();
+        session.out()
+                .begin(new TransferEndEncoder())
+                .frameCount(frames.count())
+                .fileCount(fileCount)
+                .byteCount(byteCount)
+                .unreadCount(unreadCount)
+                .putChainHead(head, 0, head.length);
+        session.out().end();
+        isSent = true;
     }
 
-    private void closeFile() {
-        CloseHelper.quietClose(fileChannel);
-        fileChannel = null;
-        file = null;
-        filePosition = 0;
+    @Override
+    public void onMessage(final MessageHeaderDecoder header, final DirectBuffer buffer, final int offset) {
+        final int blockLength = header.blockLength();
+        final int version = header.version();
+        final int kind = header.templateId();
+        if (kind == ChangeCheckReplyDecoder.TEMPLATE_ID && changes != null) {
+            changes.onReply(new ChangeCheckReplyDecoder().wrap(buffer, offset, blockLength, version));
+        } else if (kind == FileAbortReplyDecoder.TEMPLATE_ID) {
+            file.onAbortReply(new FileAbortReplyDecoder()
+                    .wrap(buffer, offset, blockLength, version)
+                    .frameCount());
+        } else if (kind == EntryReportDecoder.TEMPLATE_ID) {
+            onReport(new EntryReportDecoder().wrap(buffer, offset, blockLength, version));
+        } else {
+            throw OutboundTransfer.unexpected(header);
+        }
+    }
+
+    private void onReport(final EntryReportDecoder message) {
+        final EntryOutcome outcome = message.outcome();
+        final byte[] path = EntryFields.path(message.pathLength(), message::getPath);
+        if (outcome == EntryOutcome.FAILED && !options.source().isStrict()) {
+            refusedCount++;
+            options.omitted()
+                    .fail(
+                            path,
+                            RawPath.printable(ControlText.bytes(
+                                    message.reasonLength(), RawPath.LENGTH_LIMIT, message::getReason)));
+        } else if (options.has(TransferFeature.DRY_RUN)
+                && (outcome == EntryOutcome.WOULD_COPY || outcome == EntryOutcome.WOULD_DELETE)) {
+            options.onPreview().onChange(path, outcome == EntryOutcome.WOULD_DELETE);
+        } else {
+            throw new SessionException(
+                    FailureCode.PROTOCOL_VIOLATION, "the receiver sends a report that was not requested");
+        }
+    }
+
+    @Override
+    public long unchangedCount() {
+        return changes == null ? 0 : changes.unchangedCount();
     }
 
     @Override
@@ -310,8 +389,11 @@ final class OutboundFiles implements OutboundContent {
 
     @Override
     public void onOfferReply(final OfferReplyDecoder message) {
-        throw new SessionException(
-                FailureCode.PROTOCOL_VIOLATION, session.peer() + " requests frames that were not offered");
+        if (chunks == null) {
+            throw new SessionException(
+                    FailureCode.PROTOCOL_VIOLATION, session.peer() + " requests frames that were not offered");
+        }
+        chunks.onReply(message);
     }
 
     @Override
@@ -326,7 +408,7 @@ final class OutboundFiles implements OutboundContent {
 
     @Override
     public String file() {
-        final Path path = (checkWalk == null ? walk : checkWalk).path();
+        final Path path = movedWalk.path();
         return path == null ? null : RawPath.printable(path);
     }
 
@@ -337,7 +419,7 @@ final class OutboundFiles implements OutboundContent {
 
     @Override
     public long sentBytes() {
-        return byteCount + keptBytes + filePosition;
+        return byteCount + keptBytes + file.position() + (changes == null ? 0 : changes.unchangedBytes());
     }
 
     @Override
@@ -347,7 +429,7 @@ final class OutboundFiles implements OutboundContent {
 
     @Override
     public long sharedCount() {
-        return 0;
+        return chunks == null ? 0 : chunks.sharedCount();
     }
 
     @Override
@@ -357,7 +439,6 @@ final class OutboundFiles implements OutboundContent {
 
     @Override
     public void close() {
-        closeFile();
-        CloseHelper.quietCloseAll(walk, checkWalk);
+        CloseHelper.quietCloseAll(file, chunks, changes, walk, checkWalk);
     }
 }

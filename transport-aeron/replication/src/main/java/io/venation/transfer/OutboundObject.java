@@ -1,19 +1,13 @@
 package io.venation.transfer;
 
-import io.venation.aeron.FrameBatch;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.transfer.ObjectEndEncoder;
-import io.venation.codec.transfer.OfferEncoder;
 import io.venation.codec.transfer.OfferReplyDecoder;
-import io.venation.frame.LatticeFrame;
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
+import io.venation.file.OmittedEntries;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.object.ObjectLayout;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
-import io.venation.session.ControlText;
 import io.venation.session.Session;
 import io.venation.session.SessionException;
 import io.venation.store.FrameSource;
@@ -37,13 +31,8 @@ final class OutboundObject implements OutboundContent {
     private final FrameOutput frames;
     private final OfferWindow window;
     private final ObjectSource source;
-    /** Whether the window holds the frames themselves, which were hashed when they were added. */
-    private final boolean isHashed;
-
-    private final OfferEncoder offer = new OfferEncoder();
-    private final byte[] digests = new byte[TransferProtocol.OFFER_LIMIT * OfferWindow.DIGEST_LENGTH];
-    private final byte[] wanted = new byte[TransferProtocol.OFFER_LIMIT / 8];
-    private final long[] positions = new long[FrameBatch.LIMIT];
+    private final OmittedEntries omitted;
+    private final FrameOffers offers;
     private volatile long byteCount;
     private boolean hasAll;
     /** Null until all frames are sent. */
@@ -55,20 +44,21 @@ final class OutboundObject implements OutboundContent {
             final Session session,
             final FrameOutput frames,
             final TransferSource content,
+            final SendOptions options,
             final FrameKernels kernels,
             final DigestAlgorithm digestAlgorithm,
             final Consumer<String> onWarning) {
         this.session = session;
         this.frames = frames;
-        isHashed = content instanceof TransferSource.Files;
+        omitted = options.omitted();
         final int highestVersion = session.version() >= TransferProtocol.MODES_VERSION
                 ? ObjectLayout.EXTENDED_VERSION
                 : ObjectLayout.VERSION;
         switch (content) {
             case final TransferSource.Files files -> {
                 window = new OfferWindow(kernels, digestAlgorithm, digest -> FrameSource.NOT_FOUND);
-                source =
-                        new FileTreeSource(window, files.path(), bytes -> byteCount = bytes, highestVersion, onWarning);
+                source = new FileTreeSource(
+                        window, files.path(), options, bytes -> byteCount = bytes, highestVersion, onWarning);
             }
             case final TransferSource.StoredObject object -> {
                 window = new OfferWindow(kernels, digestAlgorithm, object.frames());
@@ -82,6 +72,13 @@ final class OutboundObject implements OutboundContent {
                         highestVersion);
             }
         }
+        offers = new FrameOffers(
+                session,
+                frames,
+                window,
+                content instanceof TransferSource.Files
+                        ? FrameOffers.Content.HASHED_FRAMES
+                        : FrameOffers.Content.STORED_FRAMES);
     }
 
     /**
@@ -92,7 +89,7 @@ final class OutboundObject implements OutboundContent {
      */
     @Override
     public int doWork() {
-        final int sent = sendWanted();
+        final int sent = offers.sendWanted();
         if (session.flush() == 0) {
             return sent;
         }
@@ -103,63 +100,10 @@ final class OutboundObject implements OutboundContent {
         return 1;
     }
 
-    private int sendWanted() {
-        final int count = window.wanted(positions);
-        final FrameBatch batch = count == 0 ? null : frames.claim(count);
-        if (batch == null) {
-            return 0;
-        }
-        try {
-            fill(batch);
-            if (isHashed) {
-                batch.sealHashed();
-            } else {
-                batch.seal();
-                requireOffered(batch);
-            }
-        } catch (final RuntimeException e) {
-            batch.abort();
-            throw e;
-        }
-        window.sent(positions, batch.count());
-        return frames.commit();
-    }
-
-    private void fill(final FrameBatch batch) {
-        for (int i = 0; i < batch.count(); i++) {
-            final long frame = window.frame(positions[i]);
-            if (frame == FrameSource.NOT_FOUND) {
-                throw StoredSource.missing(Digest.read(window.digest(positions[i])));
-            }
-            OffHeap.copy(frame, batch.frame(i).address(), LatticeFrame.LENGTH);
-            if (isHashed) {
-                OffHeap.copy(
-                        window.digest(positions[i]),
-                        frames.receipts() + ReceiptLayout.DIGEST_OFFSET + (long) i * SealedFrameLayout.STRIDE,
-                        OfferWindow.DIGEST_LENGTH);
-            }
-        }
-    }
-
-    private void requireOffered(final FrameBatch batch) {
-        final long sealed = frames.receipts() + ReceiptLayout.DIGEST_OFFSET;
-        for (int i = 0; i < batch.count(); i++) {
-            final long digest = window.digest(positions[i]);
-            if (!OffHeap.isSame(sealed + (long) i * SealedFrameLayout.STRIDE, digest, OfferWindow.DIGEST_LENGTH)) {
-                throw StoredSource.damaged(Digest.read(digest));
-            }
-        }
-    }
-
     /** Offers frames or adds more to the window. Returns the work done. */
     private int offer() {
         final boolean steps = !hasAll && !window.hasWanted() && window.hasRoom(ObjectSource.STEP_COUNT);
-        final int unannounced = window.unannouncedCount();
-        if (unannounced >= TransferProtocol.OFFER_LIMIT || unannounced > 0 && !steps) {
-            final int count = Math.min(unannounced, TransferProtocol.OFFER_LIMIT);
-            window.announce(count, digests);
-            session.out().begin(offer).putDigests(digests, 0, count * OfferWindow.DIGEST_LENGTH);
-            session.out().end();
+        if (offers.offer(steps)) {
             return 1;
         }
         if (steps) {
@@ -171,16 +115,7 @@ final class OutboundObject implements OutboundContent {
 
     @Override
     public void onOfferReply(final OfferReplyDecoder message) {
-        final int length = message.framesLength();
-        ControlText.requireLength(length, wanted.length);
-        final int count = message.count();
-        message.getFrames(wanted, 0, length);
-        if (length != (count + 7) / 8) {
-            throw new SessionException(
-                    FailureCode.PROTOCOL_VIOLATION,
-                    "the receiver's reply to " + count + " frames has " + length + " bytes");
-        }
-        window.answer(count, wanted);
+        offers.onReply(message);
     }
 
     @Override
@@ -207,6 +142,7 @@ final class OutboundObject implements OutboundContent {
                 .frameCount(frames.count())
                 .fileCount(fileCount)
                 .byteCount(byteCount)
+                .unreadCount(omitted.failedCount())
                 .putChainHead(head, 0, head.length);
         session.out().end();
     }

@@ -43,6 +43,7 @@ final class OutboundTransfer implements SessionHandler {
     private final SessionContext context;
     private final SessionEndpoint endpoint;
     private final TransferSource source;
+    private final SendOptions options;
     private final Suite suite;
     private final ClientSession session;
     /** Null before the session can send. */
@@ -54,7 +55,10 @@ final class OutboundTransfer implements SessionHandler {
     /** Null before the receiver's reply. */
     private volatile OutboundContent content;
 
+    private boolean isRequested;
+    private long deletedCount;
     private boolean isTemporaryFailure;
+    private volatile TransferDetails details;
     private volatile TransferSummary summary;
 
     /** Starts a session. {@code sent} knows the files of earlier sessions and when the first one began. */
@@ -62,12 +66,14 @@ final class OutboundTransfer implements SessionHandler {
             final SessionContext context,
             final SessionEndpoint endpoint,
             final TransferSource source,
+            final SendOptions options,
             final Suite suite,
             final SentFiles sent,
             final Consumer<String> onWarning) {
         this.context = context;
         this.endpoint = endpoint;
         this.source = source;
+        this.options = options;
         this.suite = suite;
         this.sent = sent;
         this.onWarning = onWarning;
@@ -83,7 +89,20 @@ final class OutboundTransfer implements SessionHandler {
         final FrameSealer sealer = new FrameSealer(context.kernels(), suite, true);
         frames = new FrameOutput(
                 session, new FramePublication(session.framePublication(), sealer, context.totals()), context.kernels());
-        final TransferRequestEncoder request = session.out().begin(new TransferRequestEncoder());
+        if (options.features()
+                .isEmpty()) { // else wait for the version, because an older receiver would ignore the features
+            request();
+        }
+    }
+
+    private void request() {
+        if (!options.features().isEmpty() && session.version() < TransferProtocol.FEATURES_VERSION) {
+            throw new SessionException(session.peer() + " is too old for " + TransferFeature.options(options.features())
+                    + ": upgrade Venation there");
+        }
+        isRequested = true;
+        final TransferRequestEncoder request =
+                session.out().begin(new TransferRequestEncoder()).features(options.bits());
         switch (source) {
             case final TransferSource.Files files -> {
                 final byte[] digest = SourcePaths.digest(files.path());
@@ -115,7 +134,9 @@ final class OutboundTransfer implements SessionHandler {
     @Override
     public int onTurn() throws IOException {
         if (content == null) {
-            session.flush();
+            if (session.flush() == 1 && !isRequested) {
+                request();
+            }
             return session.await(REPLY_NS, "has not replied");
         }
         if (content.isSent()) { // only the receiver has work to do
@@ -146,21 +167,31 @@ final class OutboundTransfer implements SessionHandler {
                         == BooleanType.T);
             case CompleteDecoder.TEMPLATE_ID ->
                 onComplete(new CompleteDecoder().wrap(buffer, offset, blockLength, version));
-            default -> throw unexpected(header);
+            default -> content.onMessage(header, buffer, offset);
         }
     }
 
-    private static SessionException unexpected(final MessageHeaderDecoder header) {
+    static SessionException unexpected(final MessageHeaderDecoder header) {
         return new SessionException(FailureCode.PROTOCOL_VIOLATION, "reply of unexpected kind " + header.templateId());
     }
 
     private OutboundContent content(final TransferReplyDecoder reply) {
+        options.omitted().clear();
         if (reply.targetKind() == TargetKind.OBJECT) {
-            return new OutboundObject(session, frames, source, context.kernels(), suite.digestAlgorithm(), onWarning);
+            return new OutboundObject(
+                    session, frames, source, options, context.kernels(), suite.digestAlgorithm(), onWarning);
         }
         return switch (source) {
             case final TransferSource.Files files ->
-                new OutboundFiles(session, frames, files.path(), sent, context.kernels(), onWarning);
+                new OutboundFiles(
+                        session,
+                        frames,
+                        files.path(),
+                        options,
+                        sent,
+                        context.kernels(),
+                        suite.digestAlgorithm(),
+                        onWarning);
             case TransferSource.StoredObject _ ->
                 throw new SessionException(session.peer() + " does not store objects: start it with --store DIR");
         };
@@ -178,6 +209,7 @@ final class OutboundTransfer implements SessionHandler {
         if (session.version() >= TransferProtocol.MODES_VERSION && message.refusedModeCount() > 0) {
             onWarning.accept(CopiedModes.refusedBits(message.refusedModeCount()));
         }
+        deletedCount = options.has(TransferFeature.DELETE) ? message.deletedCount() : 0;
         session.finish();
     }
 
@@ -198,6 +230,12 @@ final class OutboundTransfer implements SessionHandler {
     public void onEnd(final SessionException failure) {
         isTemporaryFailure = failure != null && failure.isTemporary();
         final OutboundContent ended = content;
+        details = new TransferDetails(
+                options.features(),
+                sent.addTraffic(TransferDetails.sentBytes(session, frames == null ? 0 : frames.count())),
+                ended == null ? 0 : ended.unchangedCount(),
+                deletedCount,
+                options.omitted().failedCount());
         summary = new TransferSummary(
                 endpoint.name(),
                 source instanceof final TransferSource.Files files ? RawPath.printable(files.name()) : "",
@@ -212,6 +250,10 @@ final class OutboundTransfer implements SessionHandler {
                 ended == null || failure != null ? null : ended.root(),
                 failure == null ? null : failure.getMessage(),
                 session.path());
+    }
+
+    TransferDetails details() {
+        return details;
     }
 
     TransferSummary summary() {

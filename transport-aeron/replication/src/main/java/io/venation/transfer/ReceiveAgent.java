@@ -47,12 +47,33 @@ public final class ReceiveAgent implements Agent, AutoCloseable {
             final SessionEndpoint endpoint,
             final ReceiveOptions options,
             final VerifyPool pool) {
+        this(context, endpoint, options, ReceivePolicy.DEFAULT, pool);
+    }
+
+    /**
+     * Opens the subscriptions of a receiver with a policy.
+     *
+     * @param context  of the thread that drives this agent.
+     * @param endpoint address and port on which to listen.
+     * @param options  accepted transfers and their target.
+     * @param policy   for the features that senders request.
+     * @param pool     verifies ahead of that thread; this agent closes it. Null if the thread itself verifies.
+     */
+    public ReceiveAgent(
+            final SessionContext context,
+            final SessionEndpoint endpoint,
+            final ReceiveOptions options,
+            final ReceivePolicy policy,
+            final VerifyPool pool) {
         this.pool = pool;
-        switch (options.target()) {
-            case final ReceiveOptions.Folder folder -> TemporaryFiles.removeAbandoned(folder.root());
-            case final ReceiveOptions.Inbox inbox -> TemporaryFiles.removeAbandoned(inbox.root());
-            case ReceiveOptions.Store _ -> {}
+        if (!policy.isPreviewOnly()) {
+            switch (options.target()) {
+                case final ReceiveOptions.Folder folder -> TemporaryFiles.removeAbandoned(folder.root());
+                case final ReceiveOptions.Inbox inbox -> TemporaryFiles.removeAbandoned(inbox.root());
+                case ReceiveOptions.Store _ -> {}
+            }
         }
+        final HeapBudget heap = new HeapBudget(Runtime.getRuntime().maxMemory() / 2);
         clock = context.clock();
         space = new StoreSpace(
                 options.target() instanceof ReceiveOptions.Store(MappedFrameStore store, Suite _) ? store : null);
@@ -62,7 +83,7 @@ public final class ReceiveAgent implements Agent, AutoCloseable {
                     TransferProtocol.PROTOCOL,
                     endpoint,
                     new SessionServer.Options(SENDER_LIMIT, null, 0),
-                    session -> new InboundTransfer(session, context, options, pool, space));
+                    session -> new InboundTransfer(session, context, options, policy, heap, pool, space));
         } catch (final RuntimeException e) {
             CloseHelper.quietClose(pool);
             throw e;

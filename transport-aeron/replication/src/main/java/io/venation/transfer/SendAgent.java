@@ -25,6 +25,7 @@ public final class SendAgent implements Agent, AutoCloseable {
     private final SessionContext context;
     private final SessionEndpoint endpoint;
     private final TransferSource source;
+    private final SendOptions options;
     private final Suite suite;
     private final SentFiles sent;
     private final long patienceNs;
@@ -33,6 +34,7 @@ public final class SendAgent implements Agent, AutoCloseable {
     private Consumer<String> onWarning = CopiedModes::log;
     private volatile OutboundTransfer transfer;
     private volatile TransferSummary summary;
+    private volatile TransferDetails details;
     /** Result of the session that was interrupted last; null while there is a receiver. */
     private TransferSummary interrupted;
 
@@ -74,15 +76,39 @@ public final class SendAgent implements Agent, AutoCloseable {
             final Suite suite,
             final long patienceNs,
             final Consumer<String> onInterrupted) {
+        this(context, endpoint, source, SendOptions.NONE, suite, patienceNs, onInterrupted);
+    }
+
+    /**
+     * Opens the streams for a transfer with options. Unless they are strict, a transfer that is {@link TransferSummary#ok} can be
+     * incomplete: check {@link TransferDetails#failedEntries}.
+     *
+     * @param context       of the thread that drives this agent.
+     * @param endpoint      of the receiver.
+     * @param source        to send.
+     * @param options       select entries and features. A receiver with a store refuses all features.
+     * @param suite         hashes of the receipts.
+     * @param patienceNs    how long to wait for a receiver that has disappeared; ≥ 0. A dry run does not wait.
+     * @param onInterrupted receives the reason for each interruption, one line.
+     */
+    public SendAgent(
+            final SessionContext context,
+            final SessionEndpoint endpoint,
+            final TransferSource source,
+            final SendOptions options,
+            final Suite suite,
+            final long patienceNs,
+            final Consumer<String> onInterrupted) {
+        this.options = options;
         this.context = context;
         this.endpoint = endpoint;
         this.source = source;
         this.suite = suite;
-        this.patienceNs = patienceNs;
+        this.patienceNs = options.has(TransferFeature.DRY_RUN) ? 0 : patienceNs;
         this.onInterrupted = onInterrupted;
         leftNs = patienceNs;
         sent = new SentFiles(context);
-        transfer = new OutboundTransfer(context, endpoint, source, suite, sent, this::warn);
+        transfer = new OutboundTransfer(context, endpoint, source, options, suite, sent, this::warn);
     }
 
     /**
@@ -116,6 +142,9 @@ public final class SendAgent implements Agent, AutoCloseable {
         }
         final long nowNs = context.clock().nanoTime();
         final TransferSummary ended = transfer.summary();
+        if (ended != null) {
+            details = transfer.details();
+        }
         if (ended == null && interrupted != null && transfer.hasBegun()) {
             interrupted = null;
             leftNs -= nowNs - interruptedNs;
@@ -152,7 +181,7 @@ public final class SendAgent implements Agent, AutoCloseable {
         retriedNs = nowNs;
         transfer.close();
         try {
-            transfer = new OutboundTransfer(context, endpoint, source, suite, sent, this::warn);
+            transfer = new OutboundTransfer(context, endpoint, source, options, suite, sent, this::warn);
         } catch (final AeronException e) {
             // this host may have no network at the moment
         }
@@ -165,6 +194,15 @@ public final class SendAgent implements Agent, AutoCloseable {
      */
     public TransferSummary summary() {
         return summary;
+    }
+
+    /**
+     * Returns the rest of the result. Any thread.
+     *
+     * @return null while the transfer is in progress.
+     */
+    public TransferDetails details() {
+        return summary == null ? null : details;
     }
 
     /**
@@ -186,6 +224,7 @@ public final class SendAgent implements Agent, AutoCloseable {
     public void close() {
         transfer.close();
         if (summary == null) {
+            details = transfer.details();
             summary = interrupted == null ? transfer.summary() : interrupted;
         }
     }

@@ -1,12 +1,9 @@
 package io.venation.transfer;
 
 import io.venation.codec.session.FailureCode;
-import io.venation.file.FileState;
-import io.venation.hashing.Blake3;
-import io.venation.hashing.FrameKernels;
+import io.venation.file.EntryState;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionException;
-import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.agrona.collections.LongArrayQueue;
 import org.agrona.collections.LongHashSet;
@@ -19,9 +16,6 @@ import org.agrona.concurrent.NanoClock;
  * <p>One thread: the sending agent.
  */
 final class SentFiles {
-    private final Blake3 hasher;
-    private final byte[] hash = new byte[FrameKernels.DIGEST_LENGTH];
-    private final ByteBuffer fields = ByteBuffer.allocate(5 * Long.BYTES);
     private final LongHashSet sent = new LongHashSet();
     private final LongHashSet inPlace = new LongHashSet();
     /** The files about which the receiver was asked. */
@@ -29,9 +23,9 @@ final class SentFiles {
 
     private final NanoClock clock;
     private final long startNs;
+    private long trafficBytes;
 
     SentFiles(final SessionContext context) {
-        hasher = Blake3.hasher(context.kernels());
         clock = context.clock();
         startNs = clock.nanoTime();
     }
@@ -46,25 +40,14 @@ final class SentFiles {
     }
 
     /** Identifies a file in a state. */
-    long key(final byte[] path, final FileState state) {
-        fields.clear()
-                .putLong(state.size())
-                .putLong(state.mode())
-                .putLong(state.inode())
-                .putLong(nanos(
-                        state.modified().getEpochSecond(), state.modified().getNano()))
-                .putLong(nanos(
-                        state.changed().toInstant().getEpochSecond(),
-                        state.changed().toInstant().getNano()));
-        hasher.reset();
-        hasher.update(fields.array(), 0, fields.capacity());
-        hasher.update(path, 0, path.length);
-        hasher.digest(hash, 0, hash.length);
-        return ByteBuffer.wrap(hash).getLong() >>> 1; // the collections reserve negative values
+    static long key(final byte[] path, final EntryState state) {
+        return FileStamp.of(state, path) >>> 1; // the collections reserve negative values
     }
 
-    private static long nanos(final long seconds, final int nanos) {
-        return seconds * 1_000_000_000L + nanos; // may overflow, which does no harm to a hash
+    /** Adds the traffic of a session that has ended, and returns that of all sessions. */
+    long addTraffic(final long bytes) {
+        trafficBytes += bytes;
+        return trafficBytes;
     }
 
     /** Forgets what an earlier receiver has said. */
@@ -106,7 +89,7 @@ final class SentFiles {
         }
     }
 
-    boolean isInPlace(final long key) {
-        return inPlace.contains(key);
+    boolean isInPlace(final byte[] path, final EntryState state) {
+        return !inPlace.isEmpty() && inPlace.contains(key(path, state));
     }
 }

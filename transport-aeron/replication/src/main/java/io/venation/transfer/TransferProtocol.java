@@ -20,6 +20,29 @@ final class TransferProtocol {
     /** From this version on, a directory's mode precedes its contents and has sticky and setgid, and objects can have nodes of version 2. */
     static final int MODES_VERSION = 3;
 
+    /** From this version on, a request has features, and a file can be abandoned. */
+    static final int FEATURES_VERSION = 4;
+
+    /** Bit of a request: an entry replaces one of another kind, and the receiver records the stamps of files. */
+    static final int UPDATE = 32;
+
+    /** Bit of a request: the receiver reports an entry that it cannot write, and continues. */
+    static final int CONTINUE = 64;
+
+    /** The stamp of a file whose next change could go unnoticed. */
+    static final long NO_STAMP = 0;
+
+    /** Largest length of the files in a ChangeCheck, in bytes. */
+    static final int CHECK_LENGTH_LIMIT = 8_192;
+
+    /** Bytes before each path in a ChangeCheck: stamp u64, uid u32, gid u32, length u16. */
+    static final int CHECK_HEADER_LENGTH = 18;
+
+    // The states in a ChangeCheckReply.
+    static final byte UNCHANGED = 0;
+    static final byte MISSING = 1;
+    static final byte CHANGED = 2;
+
     /** Largest number of frames in an Offer. */
     static final int OFFER_LIMIT = 128;
 

@@ -85,7 +85,13 @@ final class Forger implements AutoCloseable, ControlReader.Consumer {
 
     /** Opens a session and requests a transfer. */
     Forger hello(final Consumer<OpenRequestEncoder> change) throws Exception {
-        return open(change).request();
+        return open(change).request(0);
+    }
+
+    /** Requests a transfer with the bits of features. */
+    Forger hello(final int features) throws Exception {
+        return open(open -> open.highestVersion(TransferProtocol.FEATURES_VERSION))
+                .request(features);
     }
 
     Forger open(final Consumer<OpenRequestEncoder> change) throws Exception {
@@ -104,10 +110,12 @@ final class Forger implements AutoCloseable, ControlReader.Consumer {
         return end();
     }
 
-    private Forger request() throws Exception {
+    private Forger request(final int features) throws Exception {
         control.begin(new TransferRequestEncoder())
                 .sourceKind(SourceKind.DIRECTORY)
                 .overwrites(BooleanType.F)
+                .mode(0755)
+                .features(features)
                 .putSource(new byte[32], 0, 32)
                 .putName(bytes("forged"), 0, 6);
         return end();

@@ -395,8 +395,8 @@ final class ManifestRefusalTest {
     @Test
     void shouldNameAnotherVersionOrSuite() throws Exception {
         try (Forger forger = new Forger(link)) {
-            forger.hello(hello -> hello.lowestVersion(4).highestVersion(5));
-            assertRefused(forger, "the sender supports versions 4 to 5 of protocol 17, the receiver versions 1 to 3");
+            forger.hello(hello -> hello.lowestVersion(5).highestVersion(6));
+            assertRefused(forger, "the sender supports versions 5 to 6 of protocol 17, the receiver versions 1 to 4");
         }
         try (Forger forger = new Forger(link)) {
             forger.hello(hello -> hello.suite((short) 0x10));

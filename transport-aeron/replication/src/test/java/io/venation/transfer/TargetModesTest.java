@@ -120,7 +120,14 @@ class TargetModesTest {
                             older,
                             SessionEndpoint.ipc(),
                             new SessionServer.Options(1, null, 0),
-                            session -> new InboundTransfer(session, context, options, null, new StoreSpace(null)));
+                            session -> new InboundTransfer(
+                                    session,
+                                    context,
+                                    options,
+                                    ReceivePolicy.DEFAULT,
+                                    new HeapBudget(0),
+                                    null,
+                                    new StoreSpace(null)));
                     SendAgent sender = new SendAgent(context, SessionEndpoint.ipc(), source, TestLink.SUITE)) {
                 sender.onWarning(warnings::add);
                 Turns.until(() -> sender.summary() != null, sender, Turns.of(server::doWork));

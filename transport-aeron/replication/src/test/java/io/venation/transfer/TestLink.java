@@ -5,6 +5,8 @@ import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.FreePort;
 import io.venation.aeron.LineOptions;
 import io.venation.aeron.VerifyPool;
+import io.venation.file.OmittedEntries;
+import io.venation.file.SourceOptions;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.Kernels;
 import io.venation.hashing.R96Rule;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
@@ -61,6 +64,7 @@ public final class TestLink implements AutoCloseable {
     ReceiveAgent receiver;
     public Path target;
     Path receipts;
+    ReceivePolicy policy = ReceivePolicy.DEFAULT;
     /** The store for received objects; null if files are received. */
     MappedFrameStore store;
 
@@ -100,6 +104,7 @@ public final class TestLink implements AutoCloseable {
                         SUITE.label(),
                         receipts,
                         received::add),
+                policy,
                 new VerifyPool(1));
     }
 
@@ -151,6 +156,24 @@ public final class TestLink implements AutoCloseable {
 
     SendAgent sender(final Path source, final SessionEndpoint endpoint) {
         return new SendAgent(context(), endpoint, new TransferSource.Files(source), SUITE);
+    }
+
+    SendAgent sender(final Path source, final SendOptions options) {
+        return new SendAgent(context(), sending, new TransferSource.Files(source), options, SUITE, 0, _ -> {});
+    }
+
+    /** Returns the options of a sender that continues after the failure of an entry. */
+    static SendOptions live(final TransferFeature... features) {
+        return new SendOptions(SourceOptions.LIVE, Set.of(features), new OmittedEntries(), (_, _) -> {});
+    }
+
+    /** Opens a receiver that permits all features. */
+    TestLink permitting(final Path folder) {
+        CloseHelper.close(receiver);
+        target = folder;
+        policy = new ReceivePolicy(Set.of(TransferFeature.values()), false, (_, _) -> {});
+        openReceiver();
+        return this;
     }
 
     /** Sends a source under a chosen name. */

@@ -5,7 +5,6 @@ import io.venation.cli.Console;
 import io.venation.cli.internal.process.Progress;
 import io.venation.cli.internal.process.Signals;
 import io.venation.transfer.SendAgent;
-import io.venation.transfer.TransferSummary;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.IdleStrategy;
@@ -25,7 +24,7 @@ public final class SendRunner {
      * @param console  prints the warnings.
      * @return the result of the transfer, a failure if the process was interrupted.
      */
-    public static TransferSummary run(
+    public static TransferReport run(
             final SendAgent agent, final IdleStrategy idle, final Progress progress, final Console console) {
         agent.onWarning(console::error);
         try (AgentRunner runner = new AgentRunner(idle, EmbeddedDriver::logError, null, agent)) {
@@ -34,6 +33,6 @@ public final class SendRunner {
                 progress.show(agent.sentBytes());
             }
         }
-        return agent.summary();
+        return new TransferReport(agent.summary(), agent.details());
     }
 }

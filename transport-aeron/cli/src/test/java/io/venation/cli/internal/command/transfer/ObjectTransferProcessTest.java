@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,7 +46,13 @@ final class ObjectTransferProcessTest {
             "rejected",
             "kernel",
             "chain_head",
+            "sent_bytes",
+            "complete",
+            "failed_count",
             "ok");
+    private static final Set<String> SENDER_FIELDS = Stream.concat(
+                    FIELDS.stream(), Stream.of("failed", "skipped_count", "skipped"))
+            .collect(Collectors.toSet());
 
     @TempDir
     private Path folder;
@@ -98,7 +105,7 @@ final class ObjectTransferProcessTest {
                 "replicate", source.toString(), "--store", store.toString(), "--transport", transport, "--json");
         assertEquals(0, second.exitCode(), second::toString);
         final Map<String, Object> fields = JSON.std.mapFrom(second.out());
-        assertEquals(FIELDS, fields.keySet());
+        assertEquals(SENDER_FIELDS, fields.keySet());
         assertEquals(root, fields.get("root"));
         assertEquals(0, fields.get("frames"));
         assertTrue((int) fields.get("frames_shared") > 0);
@@ -192,7 +199,7 @@ final class ObjectTransferProcessTest {
             final CommandRun sent = CommandRun.of("send", source.toString(), "--to", to, "--json");
             assertEquals(0, sent.exitCode(), sent::toString);
             final Map<String, Object> fields = JSON.std.mapFrom(sent.out());
-            assertEquals(FIELDS, fields.keySet());
+            assertEquals(SENDER_FIELDS, fields.keySet());
             root = (String) fields.get("root");
             receive.waitFor(() -> receive.out().lines().count() == 1);
             final Map<String, Object> received = JSON.std.mapFrom(receive.out());

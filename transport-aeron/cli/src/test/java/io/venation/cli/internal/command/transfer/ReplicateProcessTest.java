@@ -110,6 +110,12 @@ final class ReplicateProcessTest {
                         "rejected",
                         "kernel",
                         "chain_head",
+                        "sent_bytes",
+                        "complete",
+                        "failed_count",
+                        "failed",
+                        "skipped_count",
+                        "skipped",
                         "ok"),
                 fields.keySet());
         assertEquals(30_000, fields.get("bytes"));
@@ -222,16 +228,22 @@ final class ReplicateProcessTest {
                         .start()
                         .waitFor());
         assertFailure(
-                CommandRun.of("replicate", source.toString(), target.toString()), "fifo", "FIFO, socket or device");
+                CommandRun.of("replicate", source.toString(), target.toString(), "--strict"),
+                "fifo",
+                "FIFO, socket or device");
         assertFalse(Files.exists(target));
         Files.delete(source.resolve("fifo"));
         try (var socket = java.nio.channels.ServerSocketChannel.open(java.net.StandardProtocolFamily.UNIX)) {
             socket.bind(java.net.UnixDomainSocketAddress.of(source.resolve("socket")));
             assertFailure(
-                    CommandRun.of("replicate", source.toString(), target.toString()),
+                    CommandRun.of("replicate", source.toString(), target.toString(), "--strict"),
                     "socket",
                     "FIFO, socket or device");
         }
+        final CommandRun skipped = CommandRun.of("replicate", source.toString(), target.toString());
+        assertEquals(0, skipped.exitCode(), skipped::toString);
+        assertTrue(skipped.err().contains("skipped: socket"), skipped::toString);
+        assertLeft(target, "a");
         assertFailure(CommandRun.of("replicate", "/dev/null", target.toString()), "/dev/null");
     }
 
@@ -269,7 +281,7 @@ final class ReplicateProcessTest {
         Files.createDirectory(source);
         Files.writeString(source.resolve(".venation-0.part"), "x");
         assertFailure(
-                CommandRun.of("replicate", source.toString(), target.toString()),
+                CommandRun.of("replicate", source.toString(), target.toString(), "--strict"),
                 ".venation-0.part",
                 "remove or rename it");
         assertFalse(Files.exists(target));
@@ -283,15 +295,19 @@ final class ReplicateProcessTest {
         Files.writeString(source.resolve("secret"), "x");
         Files.setAttribute(source.resolve("secret"), "unix:mode", 0);
         assertFailure(
-                Forked.run(WITHOUT_PRIVILEGE, Map.of(), "replicate", source.toString(), target.toString()),
+                Forked.run(WITHOUT_PRIVILEGE, Map.of(), "replicate", source.toString(), target.toString(), "--strict"),
                 "secret: Permission denied");
         assertFalse(Files.exists(target.resolve("secret")));
         Files.delete(source.resolve("secret"));
         Files.createDirectory(source.resolve("closed"));
         Files.setAttribute(source.resolve("closed"), "unix:mode", 0);
         assertFailure(
-                Forked.run(WITHOUT_PRIVILEGE, Map.of(), "replicate", source.toString(), target.toString()),
+                Forked.run(WITHOUT_PRIVILEGE, Map.of(), "replicate", source.toString(), target.toString(), "--strict"),
                 "closed: Permission denied");
+        final CommandRun rest =
+                Forked.run(WITHOUT_PRIVILEGE, Map.of(), "replicate", source.toString(), target.toString());
+        assertEquals(3, rest.exitCode(), rest::toString);
+        assertLeft(target, "readable");
         Files.setAttribute(source.resolve("closed"), "unix:mode", 0700);
     }
 
@@ -407,16 +423,20 @@ final class ReplicateProcessTest {
     }
 
     @Test
-    void shouldRefuseKindsThatConflict() throws Exception {
+    void shouldReplaceAnotherKindExceptADirectoryWithContents() throws Exception {
         Files.createDirectories(source.resolve("name"));
         Files.createDirectory(target);
         Files.writeString(target.resolve("name"), "a file");
-        assertFailure(CommandRun.of("replicate", source.toString(), target.toString()), "name", "is not a directory");
+        assertEquals(
+                0,
+                CommandRun.of("replicate", source.toString(), target.toString()).exitCode());
+        assertTrue(Files.isDirectory(target.resolve("name")));
         Files.delete(source.resolve("name"));
         Files.delete(target.resolve("name"));
         Files.writeString(source.resolve("name"), "a file");
-        Files.createDirectory(target.resolve("name"));
-        assertFailure(CommandRun.of("replicate", source.toString(), target.toString()), "name", "is a directory");
+        Files.createDirectories(target.resolve("name/contents"));
+        assertFailure(
+                CommandRun.of("replicate", source.toString(), target.toString(), "--strict"), "name", "is a directory");
         assertFailure(
                 CommandRun.of("replicate", source.resolve("name").toString(), target.toString()),
                 target.toString(),
@@ -434,6 +454,11 @@ final class ReplicateProcessTest {
                 "replicate one two --r96 none",
                 "replicate one two --kernel quantum",
                 "replicate one two --mtu 1441",
+                "replicate one --store two --delete",
+                "replicate one --store two --dry-run",
+                "replicate one two --dry-run --receipts three",
+                "send one --to 127.0.0.1:1 --store x --incremental",
+                "receive --store x --allow-delete",
                 "send one",
                 "send one --to nowhere",
                 "send one --to host:0",

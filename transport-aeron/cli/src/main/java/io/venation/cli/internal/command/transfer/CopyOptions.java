@@ -1,0 +1,67 @@
+package io.venation.cli.internal.command.transfer;
+
+import io.venation.cli.Console;
+import io.venation.cli.internal.option.SourceSelection;
+import io.venation.cli.internal.text.OmissionReport;
+import io.venation.transfer.SendOptions;
+import io.venation.transfer.TransferFeature;
+import java.util.EnumSet;
+import java.util.Set;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Defines the options of {@code send} and {@code replicate} that need a target with files. */
+public final class CopyOptions {
+    @Option(
+            names = "--incremental",
+            description =
+                    "Skip the files that have not changed since the last run, and send only the new parts of the others.")
+    private boolean isIncremental;
+
+    @Option(
+            names = "--delete",
+            description =
+                    "Remove entries of the copy that SOURCE lacks, except excluded ones. Removes nothing if a part of SOURCE is unreadable.")
+    private boolean deletes;
+
+    @Option(names = "--owners", description = "Keep the numeric user and group. This usually needs root at the target.")
+    private boolean keepsOwners;
+
+    @Option(names = "--hard-links", description = "Keep hard links between the files of SOURCE.")
+    private boolean keepsHardLinks;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    private Set<TransferFeature> features(final boolean isDryRun) {
+        final Set<TransferFeature> features = EnumSet.allOf(TransferFeature.class);
+        features.removeIf(feature -> !switch (feature) {
+            case INCREMENTAL -> isIncremental;
+            case DELETE -> deletes;
+            case OWNERS -> keepsOwners;
+            case HARD_LINKS -> keepsHardLinks;
+            case DRY_RUN -> isDryRun;
+        });
+        return features;
+    }
+
+    /** Refuses these options for a transfer to a store. */
+    public void requireUnused() {
+        final Set<TransferFeature> features = features(false);
+        if (!features.isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(), features.iterator().next().option() + " does not apply to a store: omit it");
+        }
+    }
+
+    /** Returns the options of a sender that prints omitted entries and the changes of a dry run. */
+    public SendOptions of(final SourceSelection selection, final Console console, final boolean json) {
+        return new SendOptions(
+                selection.options(),
+                features(selection.isDryRun()),
+                OmissionReport.collector(console),
+                (path, isDeletion) -> TransferReport.print(console, path, isDeletion, json));
+    }
+}

@@ -1,0 +1,153 @@
+package io.venation.cli.internal.command.transfer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import io.venation.aeron.FreePort;
+import io.venation.cli.CommandRun;
+import io.venation.cli.TestNode;
+import io.venation.cli.Threaded;
+import io.venation.file.FileState;
+import io.venation.transfer.TreeComparison;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the options of {@code replicate} and {@code send} that update a copy. */
+final class CopyOptionsTest {
+    @TempDir
+    private Path folder;
+
+    private Path source;
+    private Path target;
+
+    @BeforeEach
+    void create() throws IOException {
+        source = Files.createDirectory(folder.resolve("source"));
+        target = Files.createDirectory(folder.resolve("inbox")).toRealPath().resolve("source");
+        Files.writeString(source.resolve("file"), "text");
+    }
+
+    private CommandRun replicate(final int exitCode, final String... options) {
+        return expect(
+                exitCode,
+                "",
+                CommandRun.of(
+                        Stream.concat(Stream.of("replicate", source.toString(), target.toString()), Stream.of(options))
+                                .toArray(String[]::new)));
+    }
+
+    private static CommandRun expect(final int exitCode, final String error, final CommandRun run) {
+        assertEquals(exitCode, run.exitCode(), run::toString);
+        assertTrue(run.err().contains(error), run::toString);
+        return run;
+    }
+
+    @Test
+    void shouldPreviewAndThenMakeTheChanges() throws Exception {
+        Files.createLink(source.resolve("twin"), source.resolve("file"));
+        Files.createFile(source.resolve("new.tmp"));
+        if (System.getProperty("user.name").equals("root")) {
+            Files.setAttribute(source.resolve("file"), "unix:uid", 1234);
+        }
+        Files.createFile(Files.createDirectory(target).resolve("old.tmp"));
+        Files.createFile(target.resolve("surplus"));
+        final FileState before = FileState.of(target);
+        assertEquals(
+                List.of("copy file", "copy twin", "delete surplus", "dry run: nothing was changed"),
+                replicate(0, "--delete", "--exclude=*.tmp", "--dry-run")
+                        .out()
+                        .lines()
+                        .toList());
+        assertEquals(before, FileState.of(target));
+
+        assertTrue(replicate(0, "--delete", "--exclude=*.tmp", "--hard-links", "--owners")
+                .out()
+                .contains("1 entry deleted"));
+        assertEquals(Set.of("file", "twin", "old.tmp"), Set.of(target.toFile().list()));
+        assertTrue(Files.isSameFile(target.resolve("file"), target.resolve("twin")));
+        assertEquals(Files.getOwner(source.resolve("file")), Files.getOwner(target.resolve("file")));
+
+        final Map<String, Object> again =
+                JSON.std.mapFrom(replicate(0, "--delete", "--exclude=*.tmp", "--hard-links", "--incremental", "--json")
+                        .out());
+        assertEquals(
+                List.of(0, 1, 0),
+                Stream.of("frames", "files_unchanged", "deleted")
+                        .map(again::get)
+                        .toList());
+    }
+
+    @Test
+    void shouldListAnEntryThatTheTargetCannotTake() throws Exception {
+        Files.createDirectories(target.resolve("file/contents"));
+        Files.writeString(source.resolve("later"), "text");
+        final Map<String, Object> result =
+                JSON.std.mapFrom(replicate(3, "--json").out());
+        assertEquals(
+                List.of(false, false, 1),
+                Stream.of("ok", "complete", "failed_count").map(result::get).toList());
+        assertTrue(result.get("failed").toString().contains("path=file"), result::toString);
+        assertEquals("text", Files.readString(target.resolve("later")));
+        replicate(0, "--delete");
+        TreeComparison.assertSame(source, target, "replaced directory");
+    }
+
+    @Test
+    void shouldStoreTheRestOfAnIncompleteSource() throws Exception {
+        Files.createFile(source.resolve(".venation-mine"));
+        Files.createFile(source.resolve("new.tmp"));
+        final CommandRun run = CommandRun.of(
+                "replicate", source.toString(), "--store", target.toString(), "--exclude=*.tmp", "--json");
+        assertEquals(1, JSON.std.mapFrom(expect(3, ".venation-mine", run).out()).get("files"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldNeedAnOptionOfAReceiverWithoutKeys() throws Exception {
+        final String address = FreePort.findAddress();
+        try (Threaded _ = Threaded.start(
+                "receive",
+                "--listen",
+                address,
+                "--into",
+                target.getParent().toString(),
+                "--allow-delete",
+                "--page",
+                "0")) {
+            expect(
+                    1,
+                    "--allow-owners",
+                    CommandRun.of("send", source.toString(), "--to", address, "--delete", "--owners"));
+            assertFalse(Files.exists(target));
+            expect(0, "", CommandRun.of("send", source.toString(), "--to", address, "--delete"));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldNeedAPermissionOfAReceiverWithKeys() throws Exception {
+        final String address = FreePort.findAddress();
+        final TestNode receiver = new TestNode(folder.resolve("receiver"));
+        final TestNode sender = new TestNode(folder.resolve("sender"));
+        receiver.trust("sender", sender, "--allow", "send:" + target + ",hard-links:" + target);
+        sender.trust("receiver", receiver);
+        try (Threaded receive = receiver.serve(
+                "receive", "--listen", address, "--into", target.getParent().toString(), "--page", "0")) {
+            expect(1, "not allowed", sender.run("send", source.toString(), "--to", address, "--delete"));
+            receive.waitFor(() -> receive.err().contains("delete:" + target));
+            assertFalse(Files.exists(target));
+            expect(0, "", sender.run("send", source.toString(), "--to", address, "--hard-links"));
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package io.venation.transfer;
+
+import io.venation.aeron.FrameBlock;
+import io.venation.codec.session.MessageHeaderDecoder;
+import io.venation.codec.transfer.DirectoryBeginDecoder;
+import io.venation.codec.transfer.DirectoryEndDecoder;
+import io.venation.codec.transfer.EntryOutcome;
+import io.venation.codec.transfer.ExcludeDecoder;
+import io.venation.codec.transfer.FilePreviewDecoder;
+import io.venation.codec.transfer.HardLinkDecoder;
+import io.venation.codec.transfer.KeepDecoder;
+import io.venation.codec.transfer.SymbolicLinkDecoder;
+import io.venation.codec.transfer.TransferEndDecoder;
+import io.venation.file.TargetPreview;
+import io.venation.receipt.Digest;
+import java.io.IOException;
+import org.agrona.DirectBuffer;
+
+/** Receives a dry run, which has no frames. It reports the entries that a transfer would copy or delete. One thread: the receiving agent. */
+final class InboundPreview implements InboundContent {
+    private final InboundRequest request;
+    private final TargetPreview target;
+    private boolean isEnded;
+
+    InboundPreview(final InboundRequest request, final TargetPreview target) {
+        this.request = request;
+        this.target = target;
+    }
+
+    @Override
+    public boolean isReadyFor(final int templateId) {
+        return request.flush();
+    }
+
+    @Override
+    public void onMessage(final MessageHeaderDecoder header, final DirectBuffer buffer, final int offset)
+            throws IOException {
+        final int blockLength = header.blockLength();
+        final int version = header.version();
+        request.requireRequested(header);
+        switch (header.templateId()) {
+            case DirectoryBeginDecoder.TEMPLATE_ID -> {
+                final DirectoryBeginDecoder message =
+                        new DirectoryBeginDecoder().wrap(buffer, offset, blockLength, version);
+                final byte[] path = request.entry(message.pathLength(), message::getPath);
+                reportUnless(target.hasDirectory(path), path);
+            }
+            case DirectoryEndDecoder.TEMPLATE_ID -> {}
+            case FilePreviewDecoder.TEMPLATE_ID ->
+                onFile(new FilePreviewDecoder().wrap(buffer, offset, blockLength, version));
+            case SymbolicLinkDecoder.TEMPLATE_ID -> {
+                final SymbolicLinkDecoder message =
+                        new SymbolicLinkDecoder().wrap(buffer, offset, blockLength, version);
+                final byte[] path = request.entry(message.pathLength(), message::getPath);
+                reportUnless(target.hasLink(path, EntryFields.linkText(message)), path);
+            }
+            case HardLinkDecoder.TEMPLATE_ID -> {
+                final HardLinkDecoder message = new HardLinkDecoder().wrap(buffer, offset, blockLength, version);
+                final byte[] path = request.entry(message.pathLength(), message::getPath);
+                reportUnless(
+                        target.hasHardLink(path, EntryFields.path(message.originalLength(), message::getOriginal)),
+                        path);
+            }
+            case ExcludeDecoder.TEMPLATE_ID ->
+                request.onExclude(new ExcludeDecoder().wrap(buffer, offset, blockLength, version));
+            case KeepDecoder.TEMPLATE_ID -> {
+                final KeepDecoder message = new KeepDecoder().wrap(buffer, offset, blockLength, version);
+                target.keep(request.entry(message.pathLength(), message::getPath));
+            }
+            case TransferEndDecoder.TEMPLATE_ID -> {
+                final TransferEndDecoder message = new TransferEndDecoder().wrap(buffer, offset, blockLength, version);
+                if (request.onEnd(message.unreadCount())) {
+                    target.confirmCompleteScan();
+                }
+                isEnded = true;
+            }
+            default -> throw InboundTransfer.unexpected(header);
+        }
+    }
+
+    private void onFile(final FilePreviewDecoder message) {
+        final byte[] path = request.entry(message.pathLength(), message::getPath);
+        final long failedCount = request.failedCount();
+        final boolean looksEqual = target.hasFile(
+                path,
+                message.length(),
+                message.mode(),
+                EntryFields.modified(message.modifiedSeconds(), message.modifiedNanos()));
+        if (request.failedCount() == failedCount) {
+            reportUnless(
+                    request.has(TransferFeature.INCREMENTAL)
+                            ? target.keepIfUnchanged(
+                                    path,
+                                    EntryFields.stamp(message.stamp()),
+                                    request.owner(message.uid(), message.gid()))
+                            : looksEqual,
+                    path);
+        }
+    }
+
+    private void reportUnless(final boolean isInPlace, final byte[] path) {
+        if (!isInPlace) {
+            request.report(EntryOutcome.WOULD_COPY, path, "");
+        }
+    }
+
+    @Override
+    public boolean isWaitingForDisk() {
+        return false;
+    }
+
+    @Override
+    public int expectedFrames() {
+        return 0;
+    }
+
+    @Override
+    public String put(final FrameBlock block) {
+        return "a dry run has no frames";
+    }
+
+    @Override
+    public String afterRejection() {
+        return "nothing is written";
+    }
+
+    @Override
+    public boolean isEnded() {
+        return isEnded;
+    }
+
+    @Override
+    public boolean finish() {
+        return target.finish();
+    }
+
+    @Override
+    public boolean isBusy() {
+        return true;
+    }
+
+    @Override
+    public String describe(final IOException error) {
+        return InboundTransfer.named(error);
+    }
+
+    @Override
+    public long byteCount() {
+        return 0;
+    }
+
+    @Override
+    public long fileCount() {
+        return 0;
+    }
+
+    @Override
+    public long sharedCount() {
+        return 0;
+    }
+
+    @Override
+    public Digest root() {
+        return null;
+    }
+
+    @Override
+    public void close() {
+        target.close();
+    }
+}
