@@ -72,10 +72,8 @@ public record Permission(Kind kind, String object) {
 
     /** Checks the object. */
     public Permission {
-        if (kind.hasObject()
-                        != (kind.hasDirectory() ? DIRECTORY : OBJECT)
-                                .matcher(object)
-                                .matches()
+        final Pattern form = kind.hasDirectory() ? DIRECTORY : OBJECT;
+        if (!(kind.hasObject() ? form.matcher(object).matches() : object.isEmpty())
                 || (kind == Kind.PUBLISH && !isStreamId(object))) {
             throw new IllegalArgumentException(kind.text(object) + ": "
                     + switch (kind) {

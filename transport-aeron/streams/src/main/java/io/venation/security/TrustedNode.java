@@ -31,6 +31,11 @@ public record TrustedNode(String name, NodeId id, List<Permission> permissions, 
 
     private static final Pattern SPACE_BEFORE_ADDRESS = Pattern.compile("\\h(?=[\\w.:\\[\\]-]+:\\d+$)");
 
+    /** The start of a comment that can also be the end of a name, as in "Track #1". */
+    private static final Pattern UNCLEAR_COMMENT = Pattern.compile("^#++(?=\\H)");
+
+    private static final Pattern UNQUOTED_DIRECTORY_AT_END = Pattern.compile(":/[^,]*+(?<![\"'])$");
+
     /** Checks the name and the address. */
     public TrustedNode {
         if (!NAME.matcher(name).matches()) {
@@ -65,6 +70,11 @@ public record TrustedNode(String name, NodeId id, List<Permission> permissions, 
                 .orElse(line.length());
     }
 
+    /** Returns the comment at the end of a line in a form that can follow any permission. */
+    static String comment(final String line) {
+        return UNCLEAR_COMMENT.matcher(line.substring(commentIndex(line))).replaceFirst("$0 ");
+    }
+
     /** Parses a line of the file. */
     static TrustedNode parse(final String line) {
         final String entry = START.matcher(TypedText.strip(line.substring(0, commentIndex(line))))
@@ -79,6 +89,12 @@ public record TrustedNode(String name, NodeId id, List<Permission> permissions, 
                 && !ADDRESS.matcher(fields[3]).matches()) {
             throw new IllegalArgumentException(
                     fields[3] + ": must be HOST:PORT. Put a directory with spaces in quotes: send:\"/srv/my inbox\"");
+        }
+        if (fields.length == 3
+                && UNQUOTED_DIRECTORY_AT_END.matcher(fields[2]).find()
+                && UNCLEAR_COMMENT.matcher(line.substring(commentIndex(line))).find()) {
+            throw new IllegalArgumentException(
+                    "the end can be a comment or part of the directory. Put the directory in double quotes");
         }
         if (fields.length < 2 || fields.length > 4) {
             throw new IllegalArgumentException("a line has a name, a node id, permissions and an optional address");

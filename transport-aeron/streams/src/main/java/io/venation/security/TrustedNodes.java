@@ -28,7 +28,7 @@ public final class TrustedNodes {
 
         /** Replaces the node, and keeps the comment after it. */
         Line with(final TrustedNode changed) {
-            return new Line((changed + " " + text.substring(TrustedNode.commentIndex(text))).strip(), changed, null);
+            return new Line((changed + " " + TrustedNode.comment(text)).strip(), changed, null);
         }
 
         /** Makes this line a comment if it repeats the id or the name of a node. Otherwise it would become valid when that node goes. */
@@ -81,8 +81,8 @@ public final class TrustedNodes {
             String fault = null;
             if (!typed.isComment()) {
                 try {
-                    node = TrustedNode.parse(
-                            typed.requireText(TypedText.strip(line.substring(0, TrustedNode.commentIndex(line)))));
+                    typed.requireText(TypedText.strip(line.substring(0, TrustedNode.commentIndex(line))));
+                    node = TrustedNode.parse(line);
                     new TrustedNodes(lines).requireNew(node);
                 } catch (final IllegalArgumentException e) {
                     node = null;

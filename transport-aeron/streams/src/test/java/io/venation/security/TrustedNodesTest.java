@@ -47,6 +47,17 @@ class TrustedNodesTest {
     }
 
     @Test
+    void shouldNotTakeTheEndOfADirectoryForAComment() {
+        final TrustedNodes nodes =
+                TrustedNodes.parse("a " + idA + " send:/srv/inbox #2\nb " + idB + " send:\"/srv/inbox\" #2");
+        assertNull(nodes.find(idA));
+        assertTrue(nodes.faults().getFirst().startsWith("line 1: the end can be a comment"));
+        final TrustedNode quoted = nodes.find(idB);
+        assertEquals(
+                List.of(quoted), TrustedNodes.parse(nodes.with(quoted).text()).nodes());
+    }
+
+    @Test
     void shouldKeepALineInALegacyEncodingWithoutTrustingIt() throws IOException {
         final String text = "a " + idA + " member # Büro\nb " + idB + " send:/Büro\n";
         final TrustedNodes nodes = TrustedNodes.parse(text.getBytes(StandardCharsets.ISO_8859_1));
@@ -144,6 +155,7 @@ class TrustedNodesTest {
                 "read:",
                 "read:a b",
                 "store-read:x",
+                "store-read: no",
                 "store-read,",
                 "delete:inbox",
                 "send:/a store-read",

@@ -90,7 +90,7 @@ public record Setting(TypedText.Line line, String key, String typed) {
     public String value(final boolean isFreeText) {
         line.requireText(key);
         final String text = TypedText.strip(typed);
-        if (!text.isEmpty() && OPENING_QUOTES.indexOf(text.charAt(0)) >= 0) {
+        if (isQuoted()) {
             final Matcher quoted = QUOTED.matcher(text);
             if (!quoted.matches()) {
                 throw refusal("the quotes must enclose the whole value");
@@ -104,6 +104,16 @@ public record Setting(TypedText.Line line, String key, String typed) {
         }
         return unescaped(line.requireText(hasComment ? TypedText.strip(typed.substring(0, comment.start())) : text))
                 .orElseThrow(() -> refusal("has an invalid escape. To keep a backslash, put the value in quotes"));
+    }
+
+    /** Returns whether {@link #value} takes a backslash in a free text as an escape. */
+    public boolean hasEscape() {
+        return !isQuoted() && COMMENT_AFTER_TEXT.split(typed, 2)[0].contains("\\");
+    }
+
+    private boolean isQuoted() {
+        final String text = TypedText.strip(typed);
+        return !text.isEmpty() && OPENING_QUOTES.indexOf(text.charAt(0)) >= 0;
     }
 
     private IllegalArgumentException refusal(final String cause) {

@@ -157,6 +157,10 @@ public final class ConfigFile {
                 || key.equals("profile")
                 || option.paramLabel().matches(".*(DIR|FILE|SOURCE).*");
         final String value = setting.value(isPath || type == String.class);
+        if (key.equals("exclude") && setting.hasEscape()) {
+            throw new IllegalArgumentException(
+                    key + ": a backslash can be an escape of the file or of the pattern. Put the pattern in quotes");
+        }
         if (option.arity().max() > 0) {
             final String argument = "--" + key + "=" + (isPath ? withHome(key, value) : value);
             check(main, command, argument);

@@ -105,6 +105,16 @@ final class ConfigFileTest {
     }
 
     @Test
+    void shouldNotDropTheBackslashOfAPattern() throws IOException {
+        final Path file = Files.writeString(folder.resolve("config"), "exclude='\\*'\nexclude=a # C:\\a");
+        final CommandLine command = new CommandLine(new Copy());
+        final String[] args = {"--config=" + file};
+        assertEquals(List.of("--exclude=\\*", "--exclude=a"), List.of(ConfigFile.expand(command, args)));
+        Files.writeString(file, "exclude=\\*");
+        assertThrows(ParameterException.class, () -> ConfigFile.expand(command, args));
+    }
+
+    @Test
     void shouldAcceptALegacyEncodingOnlyInComments() throws IOException {
         assertEquals(
                 List.of("receive", "--into=a"), expand("# Büro\ninto=a # Büro".getBytes(StandardCharsets.ISO_8859_1)));
