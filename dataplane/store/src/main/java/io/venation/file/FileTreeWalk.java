@@ -66,10 +66,13 @@ public final class FileTreeWalk implements AutoCloseable {
     private int failureCount;
     private int pauseCount;
     private boolean isVisitDue;
+    private boolean keepsAttributes;
+    private BasicFileAttributes attributes;
 
-    /** Creates a walk with {@link SourceOptions#STRICT}. */
+    /** Creates a walk with {@link SourceOptions#STRICT} that reads the {@link #attributes} of each entry in {@link #next}. */
     public FileTreeWalk(final Path root) {
         this(root, SourceOptions.STRICT, new OmittedEntries());
+        keepsAttributes = true;
     }
 
     /**
@@ -93,6 +96,14 @@ public final class FileTreeWalk implements AutoCloseable {
      * @throws FileTreeException in a strict walk, for a FIFO, socket or device, and for a path that no target accepts.
      */
     public boolean next() throws IOException {
+        final boolean hasStep = advance();
+        if (hasStep && keepsAttributes) {
+            attributes = readAttributes();
+        }
+        return hasStep;
+    }
+
+    private boolean advance() throws IOException {
         if (relative == null) {
             moveTo(RawPath.bytes(root.toAbsolutePath()), new byte[0]);
             isVisitDue = true;
@@ -170,15 +181,19 @@ public final class FileTreeWalk implements AutoCloseable {
         return isRoot() ? root : RawPath.resolve(Path.of(SourceCalls.place(parent)), name);
     }
 
-    /** Reads the attributes of the entry. {@link #state} needs no system call. */
+    /** Returns the attributes of the entry. A walk with options reads them now, so prefer {@link #state} there. */
     public BasicFileAttributes attributes() {
         try {
-            return isRoot() || kind == Kind.DIRECTORY_END
-                    ? Files.readAttributes(place(), BasicFileAttributes.class)
-                    : Files.readAttributes(place(), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            return keepsAttributes ? attributes : readAttributes();
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private BasicFileAttributes readAttributes() throws IOException {
+        return isRoot() || kind == Kind.DIRECTORY_END
+                ? Files.readAttributes(place(), BasicFileAttributes.class)
+                : Files.readAttributes(place(), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     }
 
     /**

@@ -92,7 +92,9 @@ public class StoreGetCommand extends SingleStoreCommand {
             fields.put("root", object.root().toString());
             fields.put("bytes", restored.bytes());
             fields.put("files", restored.files());
-            fields.putAll(OmissionReport.fields(object.missingCount()));
+            if (object.mode().isPresent() || object.missingCount() > 0) { // a root alone records neither
+                fields.putAll(OmissionReport.fields(object.missingCount()));
+            }
             fields.put("seconds", seconds);
             console().line(Json.of(fields));
         } else {

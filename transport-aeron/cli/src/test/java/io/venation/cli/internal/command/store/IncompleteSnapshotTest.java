@@ -72,6 +72,16 @@ final class IncompleteSnapshotTest {
     }
 
     @Test
+    void shouldNotCallARootWithoutARecordComplete() throws IOException {
+        final Object root = JSON.std
+                .mapFrom(run(3, "store put @src --store @st --json").out())
+                .get("root");
+        final String get = "store get --json --store @st " + root;
+        assertFalse(JSON.std.mapFrom(run(0, get + " @all").out()).containsKey("complete"));
+        assertEquals(false, JSON.std.mapFrom(run(0, get + "/bad @bad").out()).get("complete"));
+    }
+
+    @Test
     void shouldSkipAFifoUnlessStrict() throws Exception {
         assertEquals(
                 0, new ProcessBuilder("mkfifo", work + "/src/good/pipe").start().waitFor());
