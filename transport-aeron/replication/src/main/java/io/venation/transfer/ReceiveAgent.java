@@ -1,5 +1,6 @@
 package io.venation.transfer;
 
+import io.venation.aeron.FrameBatch;
 import io.venation.aeron.VerifyPool;
 import io.venation.file.TemporaryFiles;
 import io.venation.receipt.Suite;
@@ -24,6 +25,12 @@ public final class ReceiveAgent implements Agent, AutoCloseable {
 
     /** The receiver refuses more simultaneous senders. */
     private static final int SENDER_LIMIT = 256;
+
+    /**
+     * Each turn ends by waking other threads, which costs as much as a small file. So a turn repeats rounds that have read a few messages and
+     * frames. A single unit of work can be a long step on the disk.
+     */
+    private static final int ROUND_LIMIT = 64;
 
     private final VerifyPool pool;
     private final SessionServer server;
@@ -130,7 +137,14 @@ public final class ReceiveAgent implements Agent, AutoCloseable {
                     new SessionException("a write to the store has failed. Start the command again");
             throw new AgentTerminationException(failure.getMessage(), failure);
         }
-        return server.doWork();
+        int total = 0;
+        int work;
+        int rounds = 0;
+        do {
+            work = server.doWork();
+            total += work;
+        } while (work > 1 && work < FrameBatch.LIMIT && ++rounds < ROUND_LIMIT);
+        return total;
     }
 
     @Override
