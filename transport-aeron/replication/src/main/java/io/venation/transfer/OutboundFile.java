@@ -18,6 +18,7 @@ import io.venation.receipt.ReceiptLayout;
 import io.venation.session.Session;
 import io.venation.session.SessionException;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.function.BiConsumer;
 
 /**
@@ -195,12 +196,13 @@ final class OutboundFile implements AutoCloseable {
 
     private void confirm(final EntryState state) {
         fileHash.end(hash);
+        final Instant modified = state.modified();
         session.out()
                 .begin(fileEnd)
                 .length(state.size())
                 .mode(modes.ofFile(walk, file))
-                .modifiedSeconds(state.modified().getEpochSecond())
-                .modifiedNanos(state.modified().getNano())
+                .modifiedSeconds(modified.getEpochSecond())
+                .modifiedNanos(modified.getNano())
                 .stamp(file.isSettled() ? FileStamp.of(state) : TransferProtocol.NO_STAMP)
                 .uid(options.uid(state))
                 .gid(options.gid(state))
