@@ -1,6 +1,5 @@
 package io.venation.transfer;
 
-import io.venation.aeron.FrameBatch;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.codec.transfer.ChangeCheckReplyDecoder;
@@ -47,8 +46,10 @@ import org.agrona.DirectBuffer;
  * <p>One thread: the sending agent. Allocates nothing per frame.
  */
 final class OutboundFiles implements OutboundContent {
-    /** A turn ends after this much work, in messages and frames, or after a full batch. Its end wakes the driver. */
+    /** A turn ends after this much work, in messages and frames. */
     private static final int TURN_LIMIT = 256;
+    /** A step with more frames ends the turn, which wakes the driver. */
+    private static final int SMALL_STEP_LIMIT = 4;
 
     private final Session session;
     private final FrameOutput frames;
@@ -137,7 +138,7 @@ final class OutboundFiles implements OutboundContent {
         do {
             work = file.isIdle() ? step() : file.doWork();
             total += work;
-        } while (work > 0 && work < FrameBatch.LIMIT && total < TURN_LIMIT && !isSent);
+        } while (work > 0 && work <= SMALL_STEP_LIMIT && total < TURN_LIMIT && !isSent);
         return total;
     }
 
