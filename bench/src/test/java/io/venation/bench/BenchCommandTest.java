@@ -74,8 +74,8 @@ final class BenchCommandTest {
     void shouldCompareCopiesWithRsync() throws IOException, InterruptedException {
         final int variantCount = EmulatedLine.isCommand("rsync") ? 2 : 1;
         assertRows(
-                variantCount + 1,
-                "replicate --parts first-copy,store-size --files 20 --insertion-mb 1 --rounds 1",
+                3 * variantCount + 1,
+                "replicate --parts first-copy,unchanged,insertion,store-size --files 20 --insertion-mb 1 --rounds 1",
                 "--dir",
                 directory.toString());
     }

@@ -228,7 +228,7 @@ public final class LiveFile implements ScatteringByteChannel {
             room += targets[i].remaining();
             first = targets[i].hasRemaining() ? targets[i] : first;
         }
-        if (first == null || (room <= remaining && !hasChecksum)) {
+        if (first == null || (length > 1 && room <= remaining && !hasChecksum)) { // a scattering read can allocate
             return channel.read(targets, offset, length);
         }
         final int start = first.position();
