@@ -102,10 +102,13 @@
     <field name="modifiedSeconds" id="3" type="int64"/>
     <field name="modifiedNanos" id="4" type="uint32"/>
     <field name="elapsedMillis" id="5" type="uint64" description="time since the transfer began. A file that was put there earlier can be another version with the same length and time"/>
+    <field name="stamp" id="7" type="uint64" sinceVersion="4" description="as in ChangeCheck"/>
+    <field name="uid" id="8" type="uint32" sinceVersion="4" description="0 unless owners were requested"/>
+    <field name="gid" id="9" type="uint32" sinceVersion="4"/>
     <data name="path" id="6" type="varBytes"/>
   </sbe:message>
   <sbe:message name="FileCheckReply" id="14" sinceVersion="2" description="answers the oldest unanswered FileCheck">
-    <field name="isInPlace" id="1" type="BooleanType" description="a file with this length, mode and time is there, and was put there since the transfer began"/>
+    <field name="isInPlace" id="1" type="BooleanType" description="a file with this length, mode and time is there, and was put there since the transfer began or verified with this stamp. It has the requested owner"/>
   </sbe:message>
   <sbe:message name="FileAbort" id="15" sinceVersion="4" description="abandons the open file; its old copy stays">
     <field name="frameCount" id="1" type="uint64" description="frames of the transfer that were sent so far"/>

@@ -5,6 +5,7 @@ import static io.venation.file.EntryStates.isDirectory;
 import static io.venation.file.EntryStates.isFile;
 import static io.venation.file.EntryStates.isSameFile;
 
+import io.venation.file.internal.Fingerprint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -45,7 +46,7 @@ final class CopiedEntries {
         final Path copy = RawPath.resolve(root, top);
         index = options.indexDirectory == null || options.indexDirectory.startsWith(copy)
                 ? null
-                : new TargetIndex(options.indexDirectory, copy);
+                : new TargetIndex(options, copy);
     }
 
     TargetOptions options() {
@@ -77,6 +78,11 @@ final class CopiedEntries {
 
     byte[] locateDirectory(final byte[] relative) {
         return relative.length == 0 ? top : locate(relative);
+    }
+
+    /** Callers name a single file by its name at the source, or by an empty path. */
+    private byte[] indexPath(final byte[] relative) {
+        return isFile ? top : relative;
     }
 
     private long key(final byte[] relative) {
@@ -122,7 +128,7 @@ final class CopiedEntries {
                 || state == null
                 || !isFile(state)
                 || !hasOwner(state, owner)
-                || !index.confirm(relative, stamp, state)) {
+                || !index.confirm(indexPath(relative), stamp, state)) {
             return false;
         }
         onFile(relative, null, state, false);
@@ -137,7 +143,7 @@ final class CopiedEntries {
             verified.put(key(relative), key(state));
         }
         if (state != null && stamp != null && index != null) {
-            index.put(relative, stamp, state);
+            index.put(indexPath(relative), stamp, state);
         }
     }
 
@@ -152,7 +158,7 @@ final class CopiedEntries {
     /** Records the change time that a file got from a new hard link. */
     void onLinked(final byte[] relative, final EntryState before, final EntryState after) {
         if (index != null && isSameFile(before, after)) {
-            index.update(relative, before, after);
+            index.update(indexPath(relative), before, after);
         }
     }
 
@@ -167,9 +173,13 @@ final class CopiedEntries {
         }
     }
 
-    void saveIndex() {
+    boolean isIndexChanged() {
+        return index != null && index.isChanged();
+    }
+
+    void saveIndex(final boolean isFinished) {
         if (index != null) {
-            index.save();
+            index.save(isFinished);
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -42,8 +43,8 @@ public final class FileTreeWalk implements AutoCloseable {
     private static final int PAUSE_LIMIT = 40;
 
     private static final String SPECIAL = "is a FIFO, socket or device";
-    private static final Pattern TEMPORARY_NAME = Pattern.compile(
-            Pattern.quote(TemporaryFiles.PREFIX) + "([0-9a-f]{16}-(record|[0-9]+\\.part)|doctor-[0-9]{9,})");
+    private static final Pattern TEMPORARY_NAME = Pattern.compile(Pattern.quote(TemporaryFiles.PREFIX)
+            + "([0-9a-f]{16}-(record|index[0-9]*|[0-9]+\\.part)|doctor-[0-9]{9,})");
 
     private record Level(
             int descriptor, byte[] name, byte[] relative, EntryState state, int mode, Deque<byte[]> names) {}
@@ -53,6 +54,7 @@ public final class FileTreeWalk implements AutoCloseable {
     private final OmittedEntries omitted;
     private final SourceCalls calls = new SourceCalls(this::path);
     private final Deque<Level> levels = new ArrayDeque<>();
+    private Consumer<byte[]> onSkipped = _ -> {};
     private Kind kind;
     /** The descriptor of the directory that contains the entry. */
     private int parent = SourceCalls.WORKING_DIRECTORY;
@@ -86,6 +88,11 @@ public final class FileTreeWalk implements AutoCloseable {
         this.root = root;
         this.options = options;
         this.omitted = omitted;
+    }
+
+    /** Passes the {@link #relative} path of each skipped FIFO, socket or device to a consumer. */
+    public void onSkipped(final Consumer<byte[]> consumer) {
+        onSkipped = consumer;
     }
 
     /**
@@ -295,6 +302,7 @@ public final class FileTreeWalk implements AutoCloseable {
                     omitted.fail(relative, "was replaced by a FIFO, socket or device");
                 } else {
                     omitted.skip(relative, SPECIAL);
+                    onSkipped.accept(relative);
                 }
                 return false;
             }

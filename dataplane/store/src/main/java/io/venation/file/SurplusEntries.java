@@ -90,14 +90,12 @@ final class SurplusEntries implements AutoCloseable {
             return;
         }
         final EntryState state = entry.existingState();
-        final boolean isProtected = entries.options().protection.covers(path, isDirectory(state));
+        final boolean isProtected = (isDirectory(state) && state.device() != level.device)
+                || entries.options().protection.covers(path, isDirectory(state));
         if (isKept && isDirectory(state) && !isProtected) {
             keepParents();
             enter(path, level.directory.directory(entry.name()), null);
-        } else if (isKept
-                || isProtected
-                || entries.isKept(state)
-                || (isDirectory(state) && state.device() != level.device)) {
+        } else if (isKept || isProtected || entries.isKept(state)) {
             keepParents();
         } else if (isDirectory(state)) {
             enter(path, level.directory.directory(entry.name()), entry);

@@ -1,11 +1,13 @@
 package io.venation.file;
 
+import static io.venation.file.EntryStates.hasOwner;
 import static io.venation.file.EntryStates.hasTime;
 import static io.venation.file.EntryStates.isDirectory;
 import static io.venation.file.EntryStates.isFile;
 import static io.venation.file.EntryStates.isLink;
 
 import io.venation.file.internal.CopiedModes;
+import io.venation.file.internal.Fingerprint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -272,12 +274,24 @@ public final class TargetFileTree implements AutoCloseable {
      */
     public boolean isInPlace(
             final byte[] relative, final long length, final int mode, final FileTime modified, final FileTime since) {
+        return isInPlace(relative, length, mode, modified, since, null);
+    }
+
+    /** Also requires an owner, unless it is null. */
+    public boolean isInPlace(
+            final byte[] relative,
+            final long length,
+            final int mode,
+            final FileTime modified,
+            final FileTime since,
+            final Owner owner) {
         final EntryState there = lookups.tryState(entries.locateFile(relative));
         if (there == null
                 || !isFile(there)
                 || there.size() != length
                 || there.mode() != mode
                 || !hasTime(there, modified)
+                || !hasOwner(there, owner)
                 || there.changed().isBefore(since.toInstant())) {
             return false;
         }
@@ -452,7 +466,15 @@ public final class TargetFileTree implements AutoCloseable {
         try (FileChannel channel = FileChannel.open(root.place(), StandardOpenOption.READ)) {
             channel.force(true);
         }
-        entries.saveIndex();
+        entries.saveIndex(true);
+    }
+
+    /** Records the verified files of a copy that ends early. Nothing else shows that an equal file was compared. */
+    private void saveProgress() throws IOException {
+        if (lastSync == null && entries.isIndexChanged()) {
+            volumes.sync();
+            entries.saveIndex(false);
+        }
     }
 
     /** Closes the directories. Read-only directories without new permissions get their original ones back. */
@@ -464,6 +486,7 @@ public final class TargetFileTree implements AutoCloseable {
         isClosed = true;
         try {
             CloseHelper.closeAll(lastSync, surplus);
+            CloseHelper.quietClose(this::saveProgress);
             finisher.close();
             if (rootMode != DirectoryModes.WRITABLE && !(isFinished && isRootDeferred)) {
                 root.setMode(rootMode);

@@ -1,5 +1,6 @@
 package io.venation.file;
 
+import io.venation.file.internal.Fingerprint;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -15,10 +16,13 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
+import org.agrona.BitUtil;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
@@ -44,11 +48,13 @@ final class TargetIndex {
     private long seed = new SecureRandom().nextLong();
     private boolean isChanged;
 
-    /** Reads the index of the copy at an absolute path. */
-    TargetIndex(final Path directory, final Path copy) {
-        file = directory.resolve(HexFormat.of().toHexDigits(Fingerprint.of(0, RawPath.bytes(copy))) + ".index");
+    /** Reads the index of one source's copy at an absolute path. The file has a name that a {@link FileTreeWalk} skips. */
+    TargetIndex(final TargetOptions options, final Path copy) {
+        final long id = Fingerprint.of(Fingerprint.of(0, options.source), RawPath.bytes(copy));
+        file = options.indexDirectory.resolve(
+                TemporaryFiles.PREFIX + HexFormat.of().toHexDigits(id) + "-index");
         try {
-            load();
+            load(options.indexHeap);
         } catch (final IOException _) {
             // the index starts empty
         }
@@ -62,7 +68,7 @@ final class TargetIndex {
         return base.startsWith("/") ? Path.of(base, "venation", "copies") : null;
     }
 
-    private void load() throws IOException {
+    private void load(final LongPredicate heap) throws IOException {
         final CRC32C checksum = new CRC32C();
         try (DataInputStream in = new DataInputStream(
                 new CheckedInputStream(new BufferedInputStream(Files.newInputStream(file)), checksum))) {
@@ -72,8 +78,12 @@ final class TargetIndex {
             if (magic != MAGIC || Files.size(file) != FIXED_LENGTH + (long) count * ENTRY_LENGTH) {
                 return;
             }
+            final int capacity = BitUtil.findNextPositivePowerOfTwo((int) (count / LOAD_FACTOR) + 2);
+            if (!heap.test(2L * capacity * ENTRY_LENGTH)) { // the confirmed entries fill a second table
+                return;
+            }
             // The entries come in the order of their slots. A table that grew meanwhile would take quadratic time.
-            final Long2LongHashMap entries = new Long2LongHashMap((int) (count / LOAD_FACTOR) + 2, LOAD_FACTOR, 0);
+            final Long2LongHashMap entries = new Long2LongHashMap(capacity, LOAD_FACTOR, 0);
             for (int i = 0; i < count; i++) {
                 entries.put(in.readLong(), in.readLong() | 1);
             }
@@ -84,18 +94,8 @@ final class TargetIndex {
         }
     }
 
-    /** Omits the device, whose number can change at a reboot. */
-    private long fingerprint(final EntryState state) {
-        final long hash = Fingerprint.add(Fingerprint.add(seed, state.size()), state.inode());
-        return add(add(Fingerprint.add(hash, state.mode()), state.modified()), state.changed());
-    }
-
-    private static long add(final long hash, final Instant time) {
-        return Fingerprint.add(Fingerprint.add(hash, time.getEpochSecond()), time.getNano());
-    }
-
     private long value(final byte[] stamp, final EntryState state) {
-        return (Fingerprint.of(seed, stamp) ^ fingerprint(state)) | 1;
+        return (Fingerprint.of(seed, stamp) ^ Fingerprint.of(seed, state)) | 1;
     }
 
     /** Returns whether the last run has recorded these states. If so, they stay in the index. */
@@ -118,46 +118,62 @@ final class TargetIndex {
     void update(final byte[] path, final EntryState before, final EntryState after) {
         final long key = Fingerprint.of(seed, path);
         if (current.containsKey(key)) {
-            current.put(key, (current.get(key) ^ fingerprint(before) ^ fingerprint(after)) | 1);
+            current.put(key, (current.get(key) ^ Fingerprint.of(seed, before) ^ Fingerprint.of(seed, after)) | 1);
             isChanged = true;
         }
     }
 
-    /** Stores the entries of this run, which must be durable. Removes the indexes that were not used for a long time. */
-    void save() {
+    boolean isChanged() {
+        return isChanged;
+    }
+
+    /**
+     * Stores the entries of this run, which must be durable. Removes the indexes that were not used for a long time.
+     *
+     * @param isFinished false keeps the entries that this run has not reached.
+     */
+    void save(final boolean isFinished) {
         try {
             Files.createDirectories(file.getParent(), TargetFileTree.PRIVATE_DIRECTORY);
-            if (isChanged || current.size() != previous.size()) {
-                write();
+            final FileTime modified = Files.getLastModifiedTime(file.getParent());
+            if (!isFinished) {
+                current.forEachLong((key, _) -> previous.remove(key));
+                write(List.of(previous, current));
+            } else if (isChanged || current.size() != previous.size()) {
+                write(List.of(current));
             } else {
                 Files.setLastModifiedTime(file, FileTime.from(Instant.now()));
             }
             final Instant limit = Instant.now().minus(UNUSED_LIMIT);
-            try (DirectoryStream<Path> others = Files.newDirectoryStream(file.getParent(), "????????????????.index*")) {
+            try (DirectoryStream<Path> others =
+                    Files.newDirectoryStream(file.getParent(), TemporaryFiles.PREFIX + "*-index*")) {
                 for (final Path other : others) {
                     if (Files.getLastModifiedTime(other).toInstant().isBefore(limit)) {
                         Files.deleteIfExists(other);
                     }
                 }
             }
+            Files.setLastModifiedTime(file.getParent(), modified); // the directory can be part of a source
         } catch (final IOException | DirectoryIteratorException _) {
             // the next run verifies the files again
         }
     }
 
-    private void write() throws IOException {
+    private void write(final List<Long2LongHashMap> tables) throws IOException {
         final Path temporary =
-                Files.createTempFile(file.getParent(), file.getFileName().toString(), ".new");
+                Files.createTempFile(file.getParent(), file.getFileName().toString(), "");
         try {
             final CRC32C checksum = new CRC32C();
             try (DataOutputStream out = new DataOutputStream(
                     new BufferedOutputStream(new CheckedOutputStream(Files.newOutputStream(temporary), checksum)))) {
                 out.writeLong(MAGIC);
                 out.writeLong(seed);
-                out.writeInt(current.size());
-                for (final Map.Entry<Long, Long> entry : current.entrySet()) {
-                    out.writeLong(entry.getKey());
-                    out.writeLong(entry.getValue());
+                out.writeInt(tables.stream().mapToInt(Map::size).sum());
+                for (final Long2LongHashMap table : tables) {
+                    for (final Map.Entry<Long, Long> entry : table.entrySet()) {
+                        out.writeLong(entry.getKey());
+                        out.writeLong(entry.getValue());
+                    }
                 }
                 out.flush();
                 out.writeInt((int) checksum.getValue());

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /** Selects what a {@link TargetFileTree} does beyond writing entries. All paths are relative to the source. One thread. */
 public final class TargetOptions {
@@ -22,6 +23,9 @@ public final class TargetOptions {
     boolean hasHardLinks;
     /** Null if there is no index. */
     Path indexDirectory;
+
+    byte[] source = {};
+    LongPredicate indexHeap = _ -> true;
 
     /**
      * Creates options with which an entry replaces one of another kind.
@@ -63,6 +67,18 @@ public final class TargetOptions {
     /** Keeps the index for {@link TargetFileTree#keepIfUnchanged} in a directory outside the copy. */
     public TargetOptions incremental(final Path indexDirectory) {
         this.indexDirectory = indexDirectory;
+        return this;
+    }
+
+    /** Identifies the source with any bytes, so that each source of a target has its own index. */
+    public TargetOptions source(final byte[] identity) {
+        source = identity.clone();
+        return this;
+    }
+
+    /** Reads the index only if {@code tryTake} grants the bytes of heap that it needs. */
+    public TargetOptions indexHeap(final LongPredicate tryTake) {
+        indexHeap = Objects.requireNonNull(tryTake);
         return this;
     }
 }

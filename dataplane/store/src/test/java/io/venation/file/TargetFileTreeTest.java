@@ -377,8 +377,8 @@ final class TargetFileTreeTest {
             content[content.length / 2] ^= 1;
             Files.write(index, content);
         }
-        final Path stale =
-                Files.setLastModifiedTime(Files.createFile(folder.resolve("cache/0123456789abcdef.index")), TIME);
+        final Path stale = Files.setLastModifiedTime(
+                Files.createFile(folder.resolve("cache/.venation-0123456789abcdef-index")), TIME);
         try (Copy copy = new Copy(incremental())) {
             assertFalse(copy.isUnchanged("f79"));
             copy.file("f0", bytes("new"));
@@ -388,6 +388,53 @@ final class TargetFileTreeTest {
             copy.file("f0", bytes("newer"));
         }
         assertEquals("newer", text("f0"));
+    }
+
+    @Test
+    void shouldReadTheIndexOfEachSourceIfTheHeapPermits() throws IOException {
+        for (final String name : List.of("a", "b")) {
+            try (Copy copy = new Copy(incremental().source(bytes(name)))) {
+                copy.file(name, bytes("new"));
+            }
+        }
+        for (final boolean hasHeap : List.of(true, false)) {
+            try (Copy copy = new Copy(incremental().source(bytes("a")).indexHeap(_ -> hasHeap))) {
+                assertEquals(hasHeap, copy.isUnchanged("a"));
+            }
+        }
+    }
+
+    @Test
+    void shouldHideTheIndexFromAWalk() throws IOException {
+        final Path cache = Files.setLastModifiedTime(Files.createDirectory(folder.resolve("cache")), TIME);
+        try (Copy copy = new Copy(incremental())) {
+            copy.file("file", bytes("new"));
+        }
+        assertFalse(SourceMark.isEmpty(cache));
+        try (FileTreeWalk walk = new FileTreeWalk(cache)) {
+            assertTrue(walk.next());
+            assertTrue(walk.next());
+            assertEquals(FileTreeWalk.Kind.DIRECTORY_END, walk.kind());
+            assertEquals(TIME.toInstant(), walk.state().modified());
+        }
+    }
+
+    @Test
+    void shouldExtendTheIndexWhenACopyEndsEarly() throws IOException {
+        try (Copy copy = new Copy(incremental())) {
+            copy.file("first", bytes("new"));
+        }
+        final Copy interrupted = new Copy(incremental());
+        interrupted.file("second", bytes("new"));
+        interrupted.committer.close();
+        interrupted.committer.check();
+        interrupted.tree.close();
+        try (Copy copy = new Copy(incremental())) {
+            assertTrue(copy.isUnchanged("first"));
+            assertTrue(copy.isUnchanged("second"));
+            assertTrue(copy.tree.isInPlace(bytes("second"), 3, 0640, TIME, TIME, null));
+            assertFalse(copy.tree.isInPlace(bytes("second"), 3, 0640, TIME, TIME, new Owner(12_345, 23_456)));
+        }
     }
 
     @Test

@@ -33,6 +33,8 @@ final class ChangedFiles implements AutoCloseable {
         long size;
         boolean hasOldCopy;
         boolean wasFound;
+        /** The state in the first walk if hard links can refer to the file, else null. */
+        EntryState original;
     }
 
     private final Session session;
@@ -85,6 +87,7 @@ final class ChangedFiles implements AutoCloseable {
         final Candidate file = new Candidate();
         file.relative = relative;
         file.size = state.size();
+        file.original = options.has(TransferFeature.HARD_LINKS) && state.linkCount() > 1 ? state : null;
         asked.add(file);
     }
 
@@ -164,6 +167,12 @@ final class ChangedFiles implements AutoCloseable {
     /** Returns whether the receiver has an earlier version of the oldest changed file. */
     boolean hasOldCopy() {
         return changed.element().hasOldCopy;
+    }
+
+    /** Returns whether an open file may be sent as the oldest changed one. Hard links must not get the contents of another file. */
+    boolean accepts(final EntryState state) {
+        final EntryState original = changed.element().original;
+        return original == null || (original.device() == state.device() && original.inode() == state.inode());
     }
 
     void onSent() {

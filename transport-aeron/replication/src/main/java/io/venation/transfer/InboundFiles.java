@@ -194,8 +194,10 @@ final class InboundFiles implements InboundContent {
         final int mode = message.mode();
         final FileTime modified = EntryFields.modified(message.modifiedSeconds(), message.modifiedNanos());
         final FileTime since = FileTime.fromMillis(System.currentTimeMillis() - message.elapsedMillis());
-        final boolean isInPlace =
-                target.isInPlace(request.entry(message.pathLength(), message::getPath), length, mode, modified, since);
+        final Owner owner = request.owner(message.uid(), message.gid());
+        final byte[] path = request.entry(message.pathLength(), message::getPath);
+        final boolean isInPlace = target.keepIfUnchanged(path, EntryFields.stamp(message.stamp()), owner)
+                || target.isInPlace(path, length, mode, modified, since, owner);
         session.out().begin(new FileCheckReplyEncoder()).isInPlace(isInPlace ? BooleanType.T : BooleanType.F);
         session.out().end();
         session.flush();
@@ -411,6 +413,7 @@ final class InboundFiles implements InboundContent {
             file = null;
         }
         committer.close();
+        CloseHelper.quietClose(committer::check); // adds the last files to the index
         CloseHelper.quietCloseAll(chunks, target);
     }
 }

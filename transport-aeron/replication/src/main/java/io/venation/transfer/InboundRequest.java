@@ -47,6 +47,7 @@ final class InboundRequest implements AutoCloseable {
     private final HeapBudget heap;
     private final Queue<Consumer<EntryReportEncoder>> reports = new ArrayDeque<>();
     private final List<byte[]> patterns = new ArrayList<>();
+    private final byte[] source = new byte[TransferRequestDecoder.sourceLength()];
     private int patternsLength;
     private Excludes excludes = Excludes.NONE;
     private long deletedCount;
@@ -55,6 +56,7 @@ final class InboundRequest implements AutoCloseable {
     InboundRequest(final Session session, final TransferRequestDecoder message, final HeapBudget heap) {
         this.session = session;
         this.heap = heap;
+        message.getSource(source, 0, source.length);
         bits = session.version() >= TransferProtocol.FEATURES_VERSION ? message.features() : 0;
         features = TransferFeature.ofBits(bits);
         if ((bits & ~(TransferProtocol.UPDATE | TransferProtocol.CONTINUE)) != TransferFeature.bits(features)) {
@@ -100,7 +102,9 @@ final class InboundRequest implements AutoCloseable {
                             }
                             onFailure(path, failure);
                         })
-                        .incremental();
+                        .incremental()
+                        .source(source)
+                        .indexHeap(heap::tryTake);
         if (has(TransferFeature.DELETE)) {
             options.delete((path, isDirectory) -> excludes.excludes(path, isDirectory), this::onDeleted);
         }

@@ -20,6 +20,7 @@ import io.venation.session.SessionException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * Sends the file at which a walk stands, whole or as chunks. If the file fails or changes, the receiver is told to abandon it, and the walk
@@ -57,6 +58,7 @@ final class OutboundFile implements AutoCloseable {
     private Phase phase = Phase.IDLE;
     private byte[] path;
     private boolean hasOldCopy;
+    private Predicate<EntryState> isExpected;
     private long position;
 
     OutboundFile(
@@ -79,7 +81,9 @@ final class OutboundFile implements AutoCloseable {
         file = new LiveFile(walk);
     }
 
-    void begin(final byte[] path, final boolean hasOldCopy) {
+    /** Begins a file. Sends nothing if the file that it opens is not the expected one. */
+    void begin(final byte[] path, final boolean hasOldCopy, final Predicate<EntryState> isExpected) {
+        this.isExpected = isExpected;
         this.path = path;
         this.hasOldCopy = hasOldCopy;
         phase = Phase.OPEN;
@@ -111,7 +115,14 @@ final class OutboundFile implements AutoCloseable {
         switch (file.begin()) {
             case PENDING -> {}
             case DISCARD -> phase = Phase.IDLE;
-            case OK -> announce(file.state().size());
+            case OK -> {
+                if (isExpected.test(file.state())) {
+                    announce(file.state().size());
+                } else {
+                    file.close();
+                    phase = Phase.IDLE;
+                }
+            }
         }
         return 1;
     }

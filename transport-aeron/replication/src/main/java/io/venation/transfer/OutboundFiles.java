@@ -29,7 +29,6 @@ import io.venation.session.ControlText;
 import io.venation.session.Session;
 import io.venation.session.SessionException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -110,6 +109,7 @@ final class OutboundFiles implements OutboundContent {
         modes = new CopiedModes(session.version() >= TransferProtocol.MODES_VERSION, onWarning);
         sent.begin();
         walk = new FileTreeWalk(root, options.source(), options.omitted());
+        walk.onSkipped(this::keep);
         movedWalk = walk;
         if (!sent.isEmpty() && session.version() >= TransferProtocol.FILE_CHECK_VERSION) {
             checkWalk = new FileTreeWalk(root, options.source(), new OmittedEntries());
@@ -162,7 +162,7 @@ final class OutboundFiles implements OutboundContent {
         } else if (changes != null && changes.hasChanged()) {
             movedWalk = changes.walk();
             if (changes.seek()) {
-                file.begin(filePath(movedWalk), changes.hasOldCopy());
+                file.begin(filePath(movedWalk), changes.hasOldCopy(), changes::accepts);
             }
         } else if (!isWalked && (changes == null || changes.hasRoom())) {
             sendNextEntry();
@@ -196,6 +196,9 @@ final class OutboundFiles implements OutboundContent {
                     .modifiedSeconds(state.modified().getEpochSecond())
                     .modifiedNanos(state.modified().getNano())
                     .elapsedMillis(sent.elapsedMillis())
+                    .stamp(FileStamp.of(state))
+                    .uid(options.uid(state))
+                    .gid(options.gid(state))
                     .putPath(relative, 0, relative.length);
             session.out().end();
             sent.asked(key);
@@ -219,7 +222,6 @@ final class OutboundFiles implements OutboundContent {
         movedWalk = walk;
         if (!walk.next()) {
             isWalked = true;
-            options.omitted().skipped().forEach(entry -> keep(entry.path().getBytes(StandardCharsets.UTF_8)));
             return;
         }
         final byte[] relative = walk.relative();
@@ -287,7 +289,7 @@ final class OutboundFiles implements OutboundContent {
             changes.ask(walk.relative(), state);
             addOriginal(path, state);
         } else {
-            file.begin(path, false);
+            file.begin(path, false, _ -> true);
         }
     }
 

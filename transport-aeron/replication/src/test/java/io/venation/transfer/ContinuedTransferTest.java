@@ -84,6 +84,31 @@ final class ContinuedTransferTest {
     }
 
     @Test
+    void shouldNotSendEqualFilesAgain() throws Exception {
+        try (TestLink link = new TestLink(TestLink.Channel.IPC, folder.resolve("target"), true)) {
+            assertNull(link.send(source).failure()); // leaves no index
+            Files.createFile(source.resolve("fresh"));
+            new TestTree(9).fill(source.resolve("last"), 4_000_000);
+            try (SendAgent sender = new SendAgent(
+                    link.context(),
+                    link.sending,
+                    new TransferSource.Files(source),
+                    TestLink.live(),
+                    TestLink.SUITE,
+                    PATIENCE_NS,
+                    interruptions::add)) {
+                Turns.until(() -> sender.sentBytes() > FILE_COUNT * FILE_LENGTH, sender, link.receiver);
+                Turns.until(() -> Files.exists(link.target.resolve("fresh")), link.receiver);
+                link.receiver.close();
+                Turns.until(() -> !interruptions.isEmpty(), sender);
+                link.openReceiver();
+                assertNull(link.finish(sender).failure());
+                assertEquals(1, link.lastReceived().files());
+            }
+        }
+    }
+
+    @Test
     void shouldContinueASingleFile() throws Exception {
         source = source.resolve("file0");
         try (TestLink link = new TestLink(TestLink.Channel.IPC, folder.resolve("inbox")).asInbox();

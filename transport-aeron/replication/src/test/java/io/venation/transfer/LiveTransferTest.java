@@ -1,6 +1,7 @@
 package io.venation.transfer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -83,6 +85,54 @@ final class LiveTransferTest {
         assertEquals(isRemoved, Files.exists(surplus));
         assertEquals(-1, Files.mismatch(source.resolve("later"), link.target.resolve("later")));
         TreeRoundTripTest.assertNoTemporary(link.target);
+    }
+
+    @Test
+    void shouldNotLinkToAFileThatWasReplaced() throws Exception {
+        new TestTree(1).fill(source.resolve("0"), LENGTH);
+        Files.createLink(source.resolve("b"), Files.writeString(source.resolve("a"), "linked"));
+        Files.writeString(source.resolve("c"), "later");
+        final SendOptions options = TestLink.live(TransferFeature.INCREMENTAL, TransferFeature.HARD_LINKS);
+        try (SendAgent sender = link.sender(source, options)) {
+            Turns.until(() -> sender.sentBytes() > 0, sender, link.receiver);
+            Files.delete(source.resolve("a"));
+            Files.writeString(source.resolve("a"), "other");
+            assertNull(link.finish(sender).failure());
+        }
+        assertEquals(2, options.omitted().failedCount());
+        assertFalse(Files.exists(link.target.resolve("b")));
+        assertEquals("later", Files.readString(link.target.resolve("c")));
+    }
+
+    @Test
+    void shouldFindASingleFileUnchanged() throws Exception {
+        final Path file = Files.writeString(source.resolve("file"), "one");
+        try (TestLink inbox = new TestLink(TestLink.Channel.IPC, folder.resolve("inbox")).asInbox()) {
+            for (int run = 0; run < 2; run++) {
+                try (SendAgent sender = inbox.sender(file, TestLink.live(TransferFeature.INCREMENTAL))) {
+                    assertNull(inbox.finish(sender).failure());
+                    assertEquals(run, sender.details().unchangedFiles());
+                }
+            }
+        }
+    }
+
+    @Test
+    void shouldNotDeleteTheNamesOfSkippedEntries() throws Exception {
+        final List<String> command = new ArrayList<>(List.of("mkfifo", "last"));
+        for (int i = 0; i < OmittedEntries.LIST_LIMIT; i++) {
+            command.add("fifo" + i);
+        }
+        assertEquals(
+                0,
+                new ProcessBuilder(command).directory(source.toFile()).start().waitFor());
+        final Path kept = Files.createFile(link.target.resolve("last"));
+        final Path surplus = Files.createFile(link.target.resolve("surplus"));
+        try (SendAgent sender = link.sender(source, TestLink.live(TransferFeature.DELETE))) {
+            assertNull(link.finish(sender).failure());
+        }
+        assertTrue(Files.exists(kept));
+        assertFalse(Files.exists(surplus));
     }
 
     @Test

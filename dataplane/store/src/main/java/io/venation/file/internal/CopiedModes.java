@@ -1,10 +1,8 @@
 package io.venation.file.internal;
 
-import io.venation.file.FileState;
 import io.venation.file.FileTreeWalk;
 import io.venation.file.LiveFile;
 import io.venation.file.RawPath;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
@@ -45,11 +43,6 @@ public final class CopiedModes {
     /** Logs a warning for a caller that has no consumer of its own. */
     public static void log(final String warning) {
         System.getLogger("io.venation.file").log(System.Logger.Level.WARNING, warning);
-    }
-
-    /** Returns the mode of a source that is read at {@code place}, without the rights that its access control list denies. */
-    public int ofSource(final Path path, final Path place, final FileState state) throws IOException {
-        return ofSource(path, state.mode(), state.modeWithoutAcl(place));
     }
 
     /** Returns the mode for the copy of the file that a walk has just read. */
