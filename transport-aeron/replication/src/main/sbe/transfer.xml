@@ -51,6 +51,8 @@
     <field name="chainHead" id="2" type="Digest"/>
     <field name="refusedModeCount" id="3" type="uint64" sinceVersion="3" description="directories on which the receiver could not set sticky or setgid"/>
     <field name="deletedCount" id="4" type="uint64" sinceVersion="4"/>
+    <field name="droppedCount" id="5" type="uint64" sinceVersion="4" description="sent files that the target could not take"/>
+    <field name="droppedBytes" id="6" type="uint64" sinceVersion="4" description="total length of these files"/>
   </sbe:message>
 
   <!-- Files -->

@@ -37,6 +37,8 @@ final class CopiedEntries {
     private final Long2LongHashMap verified = new Long2LongHashMap(0);
 
     private long equalCount;
+    private long droppedCount;
+    private long droppedBytes;
 
     CopiedEntries(final Path root, final byte[] top, final boolean isFile, final TargetOptions options) {
         this.root = root;
@@ -145,6 +147,20 @@ final class CopiedEntries {
         if (state != null && stamp != null && index != null) {
             index.put(indexPath(relative), stamp, state);
         }
+    }
+
+    /** Counts a committed file that did not get its name. */
+    void onDropped(final long length) {
+        droppedCount++;
+        droppedBytes += length;
+    }
+
+    long droppedCount() {
+        return droppedCount;
+    }
+
+    long droppedBytes() {
+        return droppedBytes;
     }
 
     long equalCount() {

@@ -97,7 +97,7 @@ public final class FileSink {
         this.origin = origin;
         this.volume = volume;
         replacesDirectory = there != null && isDirectory(there);
-        old = OldCopy.open(entry, there, length);
+        old = entries.options().keepsEqualFiles ? OldCopy.open(entry, there, length) : null;
         if (old == null) {
             create();
         }
@@ -332,6 +332,8 @@ public final class FileSink {
             if (replacesDirectory) {
                 entries.list(relative);
             }
+        } else {
+            entries.onDropped(length);
         }
         if (failure != null) {
             entries.fail(relative, failure);

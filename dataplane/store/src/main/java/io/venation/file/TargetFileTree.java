@@ -255,6 +255,16 @@ public final class TargetFileTree implements AutoCloseable {
         return entries.equalCount();
     }
 
+    /** Returns the number of committed files that the target could not take. */
+    public long droppedCount() {
+        return entries.droppedCount();
+    }
+
+    /** Returns the total length of the files in {@link #droppedCount}. */
+    public long droppedBytes() {
+        return entries.droppedBytes();
+    }
+
     /** Gives the root its mode after {@link #finish}, and leaves its time as it is. */
     void endRoot(final int mode) throws IOException {
         finisher.endDirectory(SOURCE, mode, null, null);

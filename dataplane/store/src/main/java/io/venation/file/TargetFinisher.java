@@ -110,6 +110,9 @@ final class TargetFinisher implements AutoCloseable {
             try {
                 replace(temporary, file);
                 entries.onLinked(entry.relative, before, file.state());
+            } catch (final IOException e) {
+                entries.onDropped(before.size());
+                throw e;
             } finally {
                 Files.deleteIfExists(temporary.place());
             }

@@ -16,6 +16,7 @@ public final class TargetOptions {
 
     final BiConsumer<byte[], FileTreeException> onFailure;
     boolean replacesKinds = true;
+    boolean keepsEqualFiles = true;
     /** Null if nothing is deleted. */
     Protection protection;
 
@@ -50,6 +51,12 @@ public final class TargetOptions {
     public TargetOptions delete(final Protection protection, final Consumer<byte[]> onDeleted) {
         this.protection = Objects.requireNonNull(protection);
         this.onDeleted = Objects.requireNonNull(onDeleted);
+        return this;
+    }
+
+    /** Also writes equal files, so that {@link TargetFileTree#isInPlace} finds them after an interruption. */
+    public TargetOptions rewrite() {
+        keepsEqualFiles = false;
         return this;
     }
 

@@ -58,6 +58,16 @@ interface InboundContent extends AutoCloseable {
 
     long fileCount();
 
+    /** Returns the number of received files that the target could not take. {@link #fileCount} omits them. */
+    default long droppedCount() {
+        return 0;
+    }
+
+    /** Returns the total length of the dropped files. */
+    default long droppedBytes() {
+        return 0;
+    }
+
     /** Returns the number of directories on which the system has not set sticky or setgid. */
     default long refusedModeCount() {
         return 0;

@@ -378,12 +378,22 @@ final class InboundFiles implements InboundContent {
 
     @Override
     public long byteCount() {
-        return byteCount;
+        return byteCount - droppedBytes();
     }
 
     @Override
     public long fileCount() {
-        return fileCount;
+        return fileCount - droppedCount();
+    }
+
+    @Override
+    public long droppedCount() {
+        return target.droppedCount();
+    }
+
+    @Override
+    public long droppedBytes() {
+        return target.droppedBytes();
     }
 
     @Override

@@ -95,7 +95,7 @@ final class InboundRequest implements AutoCloseable {
     TargetOptions targetOptions(final boolean isFile) {
         final boolean continues = (bits & TransferProtocol.CONTINUE) != 0 && !isFile;
         final TargetOptions options = (bits & TransferProtocol.UPDATE) == 0
-                ? TargetOptions.refusing()
+                ? TargetOptions.refusing().rewrite()
                 : new TargetOptions((path, failure) -> {
                             if (!continues) {
                                 throw failure;

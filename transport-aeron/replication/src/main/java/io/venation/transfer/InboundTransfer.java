@@ -269,6 +269,8 @@ final class InboundTransfer implements SessionHandler {
                 .begin(new CompleteEncoder())
                 .frameCount(frames.count())
                 .deletedCount(requested.deletedCount())
+                .droppedCount(content.droppedCount())
+                .droppedBytes(content.droppedBytes())
                 .refusedModeCount(content.refusedModeCount())
                 .putChainHead(head, 0, head.length);
         session.out().end();

@@ -57,6 +57,8 @@ final class OutboundTransfer implements SessionHandler {
 
     private boolean isRequested;
     private long deletedCount;
+    private long droppedCount;
+    private long droppedBytes;
     private boolean isTemporaryFailure;
     private volatile TransferDetails details;
     private volatile TransferSummary summary;
@@ -210,6 +212,11 @@ final class OutboundTransfer implements SessionHandler {
             onWarning.accept(CopiedModes.refusedBits(message.refusedModeCount()));
         }
         deletedCount = options.has(TransferFeature.DELETE) ? message.deletedCount() : 0;
+        if (session.version() >= TransferProtocol.FEATURES_VERSION
+                && !options.omitted().isComplete()) {
+            droppedCount = Math.clamp(message.droppedCount(), 0, content.fileCount());
+            droppedBytes = Math.clamp(message.droppedBytes(), 0, content.byteCount());
+        }
         session.finish();
     }
 
@@ -239,8 +246,8 @@ final class OutboundTransfer implements SessionHandler {
         summary = new TransferSummary(
                 endpoint.name(),
                 source instanceof final TransferSource.Files files ? RawPath.printable(files.name()) : "",
-                ended == null ? 0 : ended.byteCount(),
-                ended == null ? 0 : ended.fileCount(),
+                ended == null ? 0 : ended.byteCount() - droppedBytes,
+                ended == null ? 0 : ended.fileCount() - droppedCount,
                 frames == null ? 0 : frames.count(),
                 ended == null ? 0 : ended.sharedCount(),
                 context.clock().nanoTime() - sent.startNs(),

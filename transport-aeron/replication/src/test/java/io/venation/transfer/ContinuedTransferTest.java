@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Interrupts transfers whose sender waits for the receiver, and tests how long a receiver waits for a silent sender. */
 @SmallProfile
@@ -83,8 +84,9 @@ final class ContinuedTransferTest {
         }
     }
 
-    @Test
-    void shouldNotSendEqualFilesAgain() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldNotSendEqualFilesAgain(final boolean hasIndex) throws Exception {
         try (TestLink link = new TestLink(TestLink.Channel.IPC, folder.resolve("target"), true)) {
             assertNull(link.send(source).failure()); // leaves no index
             Files.createFile(source.resolve("fresh"));
@@ -93,7 +95,7 @@ final class ContinuedTransferTest {
                     link.context(),
                     link.sending,
                     new TransferSource.Files(source),
-                    TestLink.live(),
+                    hasIndex ? TestLink.live() : SendOptions.NONE,
                     TestLink.SUITE,
                     PATIENCE_NS,
                     interruptions::add)) {

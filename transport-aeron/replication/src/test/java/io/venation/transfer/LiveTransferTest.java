@@ -105,6 +105,19 @@ final class LiveTransferTest {
     }
 
     @Test
+    void shouldNotCountAFileThatTheTargetDrops() throws Exception {
+        Files.writeString(source.resolve("dropped"), "12345");
+        Files.writeString(source.resolve("taken"), "123");
+        Files.createDirectories(link.target.resolve("dropped/inner"));
+        try (SendAgent sender = link.sender(source, TestLink.live())) {
+            for (final TransferSummary summary : List.of(link.finish(sender), link.lastReceived())) {
+                assertEquals(1, summary.files());
+                assertEquals(3, summary.bytes());
+            }
+        }
+    }
+
+    @Test
     void shouldFindASingleFileUnchanged() throws Exception {
         final Path file = Files.writeString(source.resolve("file"), "one");
         try (TestLink inbox = new TestLink(TestLink.Channel.IPC, folder.resolve("inbox")).asInbox()) {
