@@ -193,7 +193,9 @@ final class Segment implements AutoCloseable {
             final int to,
             final boolean allowsHoles)
             throws IOException {
-        final boolean hasHoles = allowsHoles && frames.gainsFromHoles(from, to);
+        // In a truncated file, omitted pages would lie beyond the end, and could not be read.
+        final boolean hasHoles =
+                allowsHoles && frames.gainsFromHoles(from, to) && channel().size() >= length;
         boolean canRelease = true;
         for (int i = from, first = from; i < to; i++) {
             final int target = slot + i - from;
