@@ -17,7 +17,7 @@ final class FailedSenderTest {
     @Test
     void shouldReportTheReasonIfTheFramesEndFirst() throws Exception {
         final Path source = folder.resolve("source");
-        for (int i = 100; i < 400; i++) { // more than the sender reads in one turn
+        for (int i = 100; i < 300; i++) { // more than one turn of the sender, less than its window
             Files.createDirectories(source.resolve("a" + i));
         }
         final Path last = Files.createDirectory(source.resolve("last"));
