@@ -11,7 +11,7 @@ import java.lang.ref.Reference;
  * SHA3-256("HOLO-CHAIN-1" ‖ c_{k−1} ‖ k u64 ‖ receipt id_k)}, {@code c_0} = 32 zero bytes, k = sequence + 1.
  *
  * <p>Receipt ids are hashed in batches. The chain step is serial, one Keccak permutation per receipt. Both ends compute
- * the chain; frames do not carry it. One thread: the one that owns the kernels. Allocates nothing after construction,
+ * the chain; frames do not carry it. One thread: the one that owns the kernels. Allocates nothing after its first call,
  * except in {@link #head()}.
  */
 public final class ReceiptChain {
@@ -104,5 +104,10 @@ public final class ReceiptChain {
         final byte[] out = new byte[ReceiptLayout.DIGEST_LENGTH];
         head(out, 0);
         return out;
+    }
+
+    /** Frees the direct memory for receipt ids now, instead of leaving it to the garbage collector. The chain stays usable. */
+    public void trim() {
+        receiptIds.trim();
     }
 }

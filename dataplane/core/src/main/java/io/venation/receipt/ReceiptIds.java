@@ -1,23 +1,21 @@
 package io.venation.receipt;
 
 import io.venation.hashing.FrameKernels;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
+import io.venation.internal.WorkMemory;
 import java.lang.ref.Reference;
 import java.util.Objects;
 
 /**
  * Computes receipt ids in batches, with one kernel call per batch: {@code SHA3-256("HOLO-RECEIPT-1" ‖ the 128 bytes)}.
  *
- * <p>One thread: the one that owns the kernels. Allocates nothing after construction.
+ * <p>One thread: the one that owns the kernels. Allocates only at its first use.
  */
 public final class ReceiptIds {
     /** The largest number of receipts in one call. */
     public static final int MAX_COUNT = 64;
 
     private final FrameKernels kernels;
-    private final MemorySegment memory;
-    private final long ids;
+    private final WorkMemory memory = new WorkMemory(MAX_COUNT * ReceiptLayout.DIGEST_LENGTH);
 
     /**
      * Creates an object that uses the kernels of the caller's thread.
@@ -26,8 +24,6 @@ public final class ReceiptIds {
      */
     public ReceiptIds(final FrameKernels kernels) {
         this.kernels = Objects.requireNonNull(kernels, "kernels");
-        memory = Arena.ofAuto().allocate(MAX_COUNT * (long) ReceiptLayout.DIGEST_LENGTH, 64);
-        ids = memory.address();
     }
 
     /**
@@ -44,8 +40,13 @@ public final class ReceiptIds {
         if (count < 0 || count > MAX_COUNT) {
             throw new IllegalArgumentException("count=" + count + " not in 0.." + MAX_COUNT);
         }
+        final long ids = memory.address();
         kernels.receiptIds(firstReceiptAddress, stride, count, ids);
         Reference.reachabilityFence(memory);
         return ids;
+    }
+
+    void trim() {
+        memory.trim();
     }
 }

@@ -6,6 +6,7 @@ import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Mechanism;
+import io.venation.internal.WorkMemory;
 import io.venation.nativehash.NativeHash;
 import io.venation.receipt.ReceiptFlyweight;
 import io.venation.receipt.ReceiptLayout;
@@ -22,7 +23,7 @@ import java.util.Objects;
  * and the kernels only hash.
  *
  * <p>Encoding a payload means appending zeroes to it, so decoding always returns the payload, and the sealer always
- * sets φ. One thread: the one that owns the kernels. Allocates nothing after construction.
+ * sets φ. One thread: the one that owns the kernels. Allocates nothing after its first call.
  */
 public final class FrameSealer {
     private static final int NATIVE_LIMIT = 64;
@@ -35,8 +36,7 @@ public final class FrameSealer {
     private final boolean onLink;
     private final boolean isNative;
     private final MemorySegment nativeLengths = Arena.ofAuto().allocate(NATIVE_LIMIT * Integer.BYTES, 64);
-    private final MemorySegment histograms =
-            Arena.ofAuto().allocate((long) HASHED_LIMIT * FrameKernels.HISTOGRAM_LENGTH, 64);
+    private final WorkMemory histograms = new WorkMemory(HASHED_LIMIT * FrameKernels.HISTOGRAM_LENGTH);
     private final ReceiptFlyweight receipt = new ReceiptFlyweight();
 
     /**

@@ -5,12 +5,11 @@ import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Mechanism;
+import io.venation.internal.WorkMemory;
 import io.venation.nativehash.NativeHash;
 import io.venation.receipt.ReceiptFlyweight;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 import java.util.Objects;
 
@@ -30,7 +29,7 @@ import java.util.Objects;
  * kernels, this class checks the fields.
  *
  * <p>The results are valid until the next call. One thread at a time uses a verifier and its kernels. To pass a
- * verifier to another thread, pass its kernels too. Allocates nothing after construction.
+ * verifier to another thread, pass its kernels too. Allocates only at its first use.
  */
 public final class FrameVerifier {
     /** The largest number of frames in one call. */
@@ -40,17 +39,16 @@ public final class FrameVerifier {
 
     private static final int DIGEST_LENGTH = ReceiptLayout.DIGEST_LENGTH;
     private static final int REASONS_OFFSET = Long.BYTES;
+    private static final int RECEIPTS_OFFSET = REASONS_OFFSET + MAX_COUNT;
+    private static final int ADDRESSES_OFFSET = RECEIPTS_OFFSET + MAX_COUNT * ReceiptLayout.LENGTH;
+    private static final int DIGESTS_OFFSET = ADDRESSES_OFFSET + MAX_COUNT * DIGEST_LENGTH;
+    private static final int ENVELOPES_OFFSET = NativeHash.OUTCOME_LENGTH;
 
     private final FrameKernels kernels;
     private final Suite suite;
     private final int suiteByte;
     private final boolean isNative;
-    private final MemorySegment memory;
-    private final long outcome;
-    private final long receipts;
-    private final long addresses;
-    private final long digests;
-    private final long envelopes;
+    private final WorkMemory memory = new WorkMemory(ENVELOPES_OFFSET + MAX_COUNT * SealedFrameLayout.ENVELOPE_LENGTH);
     private final int[] hashedLengths = new int[MAX_COUNT];
     private final ReceiptFlyweight receipt = new ReceiptFlyweight();
 
@@ -65,13 +63,6 @@ public final class FrameVerifier {
         this.suite = Objects.requireNonNull(suite, "suite");
         suiteByte = suite.toByte();
         isNative = kernels.mechanism() == Mechanism.NATIVE;
-        memory = Arena.ofAuto()
-                .allocate(NativeHash.OUTCOME_LENGTH + MAX_COUNT * SealedFrameLayout.ENVELOPE_LENGTH, Long.BYTES);
-        outcome = memory.address();
-        receipts = outcome + REASONS_OFFSET + MAX_COUNT;
-        addresses = receipts + MAX_COUNT * ReceiptLayout.LENGTH;
-        digests = addresses + MAX_COUNT * DIGEST_LENGTH;
-        envelopes = outcome + NativeHash.OUTCOME_LENGTH;
     }
 
     /**
@@ -98,6 +89,7 @@ public final class FrameVerifier {
 
     private long verifyNatively(
             final long address, final long stride, final int count, final long firstSequence, final boolean onLink) {
+        final long outcome = memory.address();
         final int code = NativeHash.verifyFrames(suiteByte, onLink, address, stride, count, firstSequence, outcome);
         if (code != NativeHash.OK) {
             throw new IllegalStateException(
@@ -113,11 +105,11 @@ public final class FrameVerifier {
             OffHeap.copy(sealedFrame, envelope(i), SealedFrameLayout.ENVELOPE_LENGTH);
             OffHeap.copy(
                     sealedFrame + SealedFrameLayout.RECEIPT_OFFSET,
-                    receipts + i * ReceiptLayout.LENGTH,
+                    receipts() + i * ReceiptLayout.LENGTH,
                     ReceiptLayout.LENGTH);
             hashedLengths[i] = lengthToHash(
                     sealedFrame + SealedFrameLayout.FRAME_OFFSET,
-                    receipt.wrap(receipts + (long) i * ReceiptLayout.LENGTH).payloadLength());
+                    receipt.wrap(receipts() + (long) i * ReceiptLayout.LENGTH).payloadLength());
         }
         kernels.identifyPadded(
                 suite.rule(),
@@ -126,15 +118,15 @@ public final class FrameVerifier {
                 stride,
                 count,
                 hashedLengths,
-                addresses,
+                addresses(),
                 DIGEST_LENGTH,
-                digests,
+                memory.address() + DIGESTS_OFFSET,
                 DIGEST_LENGTH);
         long good = 0;
         for (int i = 0; i < count; i++) {
             final long expectedSequence = firstSequence == ANY_SEQUENCE ? ANY_SEQUENCE : firstSequence + i;
             final RejectReason reason = reason(i, expectedSequence, onLink);
-            OffHeap.putU8(outcome + REASONS_OFFSET + i, reason.code());
+            OffHeap.putU8(memory.address() + REASONS_OFFSET + i, reason.code());
             if (reason == RejectReason.NONE) {
                 good |= 1L << i;
             }
@@ -149,7 +141,7 @@ public final class FrameVerifier {
      * @return the first broken rule, or {@link RejectReason#NONE} if the frame is valid.
      */
     public RejectReason reason(final int index) {
-        final int code = OffHeap.getU8(outcome + REASONS_OFFSET + Objects.checkIndex(index, MAX_COUNT));
+        final int code = OffHeap.getU8(memory.address() + REASONS_OFFSET + Objects.checkIndex(index, MAX_COUNT));
         Reference.reachabilityFence(memory);
         return RejectReason.ofCode(code);
     }
@@ -161,7 +153,7 @@ public final class FrameVerifier {
      * @return bytes, 0..12,288.
      */
     public int payloadLength(final int index) {
-        return (int) OffHeap.getU64(receipts + index * ReceiptLayout.LENGTH + ReceiptLayout.PAYLOAD_LENGTH_OFFSET);
+        return (int) OffHeap.getU64(receipts() + index * ReceiptLayout.LENGTH + ReceiptLayout.PAYLOAD_LENGTH_OFFSET);
     }
 
     /**
@@ -170,7 +162,7 @@ public final class FrameVerifier {
      * @return absolute address of {@link #MAX_COUNT} × 32 contiguous bytes. It is valid while this object is reachable.
      */
     public long addresses() {
-        return addresses;
+        return memory.address() + ADDRESSES_OFFSET;
     }
 
     /**
@@ -180,7 +172,12 @@ public final class FrameVerifier {
      *     reachable.
      */
     public long receipts() {
-        return receipts;
+        return memory.address() + RECEIPTS_OFFSET;
+    }
+
+    /** Frees the direct memory with the results now, instead of leaving it to the garbage collector. The verifier stays usable. */
+    public void trim() {
+        memory.trim();
     }
 
     private RejectReason reason(final int index, final long expectedSequence, final boolean onLink) {
@@ -188,7 +185,7 @@ public final class FrameVerifier {
         if (envelopeReason != RejectReason.NONE) {
             return envelopeReason;
         }
-        final ReceiptFlyweight receipt = this.receipt.wrap(receipts + index * ReceiptLayout.LENGTH);
+        final ReceiptFlyweight receipt = this.receipt.wrap(receipts() + index * ReceiptLayout.LENGTH);
         final RejectReason receiptReason = ReceiptRules.check(receipt, suiteByte, expectedSequence);
         if (receiptReason != RejectReason.NONE) {
             return receiptReason;
@@ -197,10 +194,11 @@ public final class FrameVerifier {
         if (linkSequence != (onLink ? receipt.sequence() : 0)) {
             return RejectReason.LINK_SEQUENCE;
         }
-        if (!OffHeap.isSame(receipt.digest(), addresses + index * DIGEST_LENGTH, DIGEST_LENGTH)) {
+        if (!OffHeap.isSame(receipt.digest(), addresses() + index * DIGEST_LENGTH, DIGEST_LENGTH)) {
             return RejectReason.DIGEST;
         }
-        if (!OffHeap.isSame(receipt.r96Digest(), digests + index * DIGEST_LENGTH, DIGEST_LENGTH)) {
+        if (!OffHeap.isSame(
+                receipt.r96Digest(), memory.address() + DIGESTS_OFFSET + index * DIGEST_LENGTH, DIGEST_LENGTH)) {
             return RejectReason.R96_DIGEST;
         }
         if (hashedLengths[index] != receipt.payloadLength()) {
@@ -239,7 +237,7 @@ public final class FrameVerifier {
     }
 
     private long envelope(final int index) {
-        return envelopes + index * SealedFrameLayout.ENVELOPE_LENGTH;
+        return memory.address() + ENVELOPES_OFFSET + index * SealedFrameLayout.ENVELOPE_LENGTH;
     }
 
     private static void check(final long stride, final int count, final long firstSequence) {

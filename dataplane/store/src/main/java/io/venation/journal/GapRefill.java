@@ -8,7 +8,6 @@ import io.venation.message.internal.MessageLayout;
 import io.venation.message.internal.NoteLayout;
 import io.venation.message.internal.StreamEnd;
 import io.venation.seal.FrameSealer;
-import io.venation.seal.FrameVerifier;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
@@ -25,7 +24,6 @@ final class GapRefill implements AutoCloseable {
     private final Path directory;
     private final Path tail;
     private final FrameKernels kernels;
-    private final FrameVerifier verifier;
     private final FrameSealer sealer;
     private final LazyMemory marker = new LazyMemory(SealedFrameLayout.STRIDE);
 
@@ -35,7 +33,6 @@ final class GapRefill implements AutoCloseable {
         this.kernels = kernels;
         control = journal.control();
         tail = SavedTail.path(directory, control.generation());
-        verifier = new FrameVerifier(kernels, journal.suite());
         sealer = new FrameSealer(kernels, journal.suite(), true);
     }
 
@@ -44,7 +41,7 @@ final class GapRefill implements AutoCloseable {
         try (JournalReader saved = new JournalReader(tail, control, kernels)) {
             while (journal.next() < end) {
                 long intact = journal.next();
-                while (intact < end && !reads(saved, intact)) {
+                while (intact < end && !saved.readIntact(intact)) {
                     intact++;
                 }
                 if (intact > journal.next()) {
@@ -63,11 +60,6 @@ final class GapRefill implements AutoCloseable {
                 },
                 files);
         SavedTail.delete(tail);
-    }
-
-    private boolean reads(final JournalReader reader, final long sequence) throws IOException {
-        return reader.read(sequence, sequence + 1) == 1
-                && verifier.verify(reader.address(), SealedFrameLayout.LENGTH, 1, sequence, true) == 1;
     }
 
     /** Appends markers up to a sequence. Without a next frame, they skip each number that the lost frames could hold. */
@@ -97,7 +89,7 @@ final class GapRefill implements AutoCloseable {
     private StreamEnd lastEnd() throws IOException {
         try (JournalReader reader = new JournalReader(directory, control, kernels)) {
             for (long sequence = journal.next() - 1; sequence >= control.first(); sequence--) {
-                if (reads(reader, sequence)) {
+                if (reader.readIntact(sequence)) {
                     return StreamEnd.after(reader.address() + SealedFrameLayout.FRAME_OFFSET, sequence);
                 }
             }

@@ -16,7 +16,7 @@ import java.util.List;
 import org.agrona.CloseHelper;
 
 /**
- * Reads sealed frames from a journal, while another process may write to it. It does not verify them.
+ * Reads sealed frames from a journal, while another process may write to it. Only {@link #readIntact} verifies them.
  *
  * <p>The reader needs no lock. If the writer deletes old segments, the reader keeps its open segment, and {@link #read}
  * then returns {@link #NOT_KEPT}. One thread. Allocates nothing between segments.
@@ -33,6 +33,7 @@ public final class JournalReader implements AutoCloseable {
     private final LazyMemory frames = new LazyMemory(BATCH_LIMIT * SealedFrameLayout.LENGTH);
     private final LazyMemory receipts = new LazyMemory(ReceiptIds.MAX_COUNT * ReceiptLayout.LENGTH);
     private final ReceiptChain chain;
+    private final FrameVerifier verifier;
 
     /** Frames that replace those in the files, until a {@link JournalRepair} has proven them. */
     private final UnprovenReceipts unproven;
@@ -65,6 +66,7 @@ public final class JournalReader implements AutoCloseable {
         this.control = control;
         header = control.header();
         chain = new ReceiptChain(kernels);
+        verifier = new FrameVerifier(kernels, header.suite());
     }
 
     /**
@@ -106,8 +108,19 @@ public final class JournalReader implements AutoCloseable {
         return count == 0 ? NOT_KEPT : count;
     }
 
+    /**
+     * Reads one frame to {@link #address()}, and verifies it.
+     *
+     * @param sequence of the frame.
+     * @return false if the frame is missing or damaged.
+     * @throws IOException if a file cannot be read.
+     */
+    public synchronized boolean readIntact(final long sequence) throws IOException {
+        return validEnd(sequence, sequence + 1) > sequence;
+    }
+
     /** Returns the first missing or damaged frame of a range, or a sequence ≥ {@code end} if there is none. */
-    long validEnd(final FrameVerifier verifier, final long from, final long end) throws IOException {
+    long validEnd(final long from, final long end) throws IOException {
         long next = from;
         for (int count = read(next, end); count > 0; count = read(next, end)) {
             final long good = verifier.verify(address(), SealedFrameLayout.LENGTH, count, next, true);
@@ -398,6 +411,8 @@ public final class JournalReader implements AutoCloseable {
         closeSegment();
         frames.free();
         receipts.free();
+        chain.trim();
+        verifier.trim();
     }
 
     /** Closes the files. */

@@ -150,10 +150,7 @@ public final class JournalRepair implements AutoCloseable {
 
     /** Does the same as {@link #find}, also for a frame that is not proven yet. */
     private long read(final long sequence) throws IOException {
-        return reader.read(sequence, Math.min(sequence + 1, control.durable())) == 1
-                        && verifier.verify(reader.address(), SealedFrameLayout.LENGTH, 1, sequence, true) == 1
-                ? reader.address()
-                : 0;
+        return sequence < control.durable() && reader.readIntact(sequence) ? reader.address() : 0;
     }
 
     /**
@@ -620,13 +617,13 @@ public final class JournalRepair implements AutoCloseable {
 
     /** Does the same for the frames before a sequence. */
     public synchronized long nextDamaged(final long from, final long end) throws IOException {
-        final long next = reader.validEnd(verifier, from, end);
+        final long next = reader.validEnd(from, end);
         return next < end ? next : JournalControl.NOT_DAMAGED;
     }
 
     /** Closes the files. */
     @Override
     public synchronized void close() {
-        CloseHelper.quietCloseAll(this::dropForeignHeader, reader);
+        CloseHelper.quietCloseAll(this::dropForeignHeader, reader, verifier::trim);
     }
 }

@@ -5,7 +5,6 @@ import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.Lineage;
 import io.venation.message.internal.MessageLayout;
 import io.venation.receipt.Digest;
-import io.venation.seal.FrameVerifier;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
 import io.venation.store.internal.SystemError;
@@ -136,17 +135,13 @@ final class JournalRewind {
 
     /** If the frames at the fork are damaged, this method saves more frames and invalidates more positions than necessary. */
     private TailStart messageStart(final JournalReader reader, final long fork) throws IOException {
-        final FrameVerifier verifier =
-                new FrameVerifier(kernels, control.header().suite());
         final long frame = reader.address() + SealedFrameLayout.FRAME_OFFSET;
         for (long sequence = fork;
                 sequence >= control.first()
                         && (sequence == fork
                                 || reader.hasSegment(control.header().segmentOf(sequence)));
                 sequence--) {
-            if (reader.read(sequence, sequence + 1) == 1
-                    && verifier.verify(reader.address(), SealedFrameLayout.LENGTH, 1, sequence, true) == 1
-                    && MessageLayout.isValid(frame)) {
+            if (reader.readIntact(sequence) && MessageLayout.isValid(frame)) {
                 return new TailStart(
                         sequence - MessageLayout.earlierFrames(frame),
                         sequence == fork ? MessageLayout.firstNumber(frame) : MessageLayout.nextNumber(frame));

@@ -58,5 +58,6 @@ final class MessageNumbers implements AutoCloseable {
     @Override
     public void close() {
         reader.close();
+        verifier.trim();
     }
 }

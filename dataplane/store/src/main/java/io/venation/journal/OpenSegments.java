@@ -3,7 +3,6 @@ package io.venation.journal;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.ReceiptLayout;
-import io.venation.seal.FrameVerifier;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
@@ -208,8 +207,7 @@ final class OpenSegments implements AutoCloseable {
         segment.rewrite(from, end);
         final FrameKernels kernels = Kernels.select(); // those of the journal belong to the appending thread
         try (JournalReader reader = new JournalReader(directory, control, kernels)) {
-            final long next =
-                    reader.validEnd(new FrameVerifier(kernels, control.header().suite()), from, end);
+            final long next = reader.validEnd(from, end);
             if (next < end) {
                 throw segment.lost(next);
             }

@@ -3,7 +3,6 @@ package io.venation.journal;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.SiteState;
 import io.venation.receipt.Digest;
-import io.venation.seal.FrameVerifier;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
@@ -127,9 +126,7 @@ final class TailRecovery {
             return false;
         }
         final Digest head = reader.chainHead(durable);
-        return head != null
-                && !head.equals(end.chainHead())
-                && reader.validEnd(new FrameVerifier(kernels, control.header().suite()), first, durable) == durable;
+        return head != null && !head.equals(end.chainHead()) && reader.validEnd(first, durable) == durable;
     }
 
     /** Returns the position at which a writer continues, and removes the later files. The caller must cut off the data after it. */
@@ -160,8 +157,7 @@ final class TailRecovery {
         return known.sequence() <= next
                 && known.sequence() > first
                 && (written == null || written.sequence() != next)
-                && reader.validEnd(new FrameVerifier(kernels, control.header().suite()), first, known.sequence())
-                        < known.sequence();
+                && reader.validEnd(first, known.sequence()) < known.sequence();
     }
 
     /** Returns the sequence of the next frame. Deletes segments that have no frame and no header yet, and publishes pending ones. */
@@ -194,10 +190,8 @@ final class TailRecovery {
             return false;
         }
         // An older file can have replaced the frames before it. Damage to durable frames changes the chain head too.
-        final FrameVerifier verifier =
-                new FrameVerifier(kernels, control.header().suite());
         final Digest computed = control.generation() > 0 ? reader.chainHead(first, end) : null;
-        if (computed != null && !computed.equals(header.chainHead()) && reader.validEnd(verifier, first, end) == end) {
+        if (computed != null && !computed.equals(header.chainHead()) && reader.validEnd(first, end) == end) {
             return false;
         }
         try (Segment full = Segment.openToWrite(directory, control, first);
@@ -256,9 +250,7 @@ final class TailRecovery {
         try (Segment segment = Segment.openToRead(directory, control, first)) {
             end = segment.end();
         }
-        final FrameVerifier verifier =
-                new FrameVerifier(kernels, control.header().suite());
-        return reader.validEnd(verifier, Math.min(end, Math.max(first, durable)), end);
+        return reader.validEnd(Math.min(end, Math.max(first, durable)), end);
     }
 
     /**

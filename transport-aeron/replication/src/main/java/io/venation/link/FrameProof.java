@@ -144,12 +144,9 @@ public record FrameProof(UUID streamId, long sequence, Digest digest, byte[] pay
                     "no node has signed frame " + last + ". `venation link source` and `venation link sink`"
                             + " sign the frames on their disks, within a second, if they use keys");
         }
-        final FrameVerifier verifier =
-                new FrameVerifier(kernels, control.header().suite());
         final List<byte[]> proofs = new ArrayList<>();
         for (long sequence = from; sequence <= last; sequence++) {
-            if (reader.read(sequence, sequence + 1) != 1
-                    || verifier.verify(reader.address(), SealedFrameLayout.LENGTH, 1, sequence, true) != 1) {
+            if (!reader.readIntact(sequence)) {
                 throw new StoreException(directory, "frame " + sequence + " is damaged");
             }
             final byte[] frame = new byte[SealedFrameLayout.LENGTH];

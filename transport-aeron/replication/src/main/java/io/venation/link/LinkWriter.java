@@ -3,6 +3,8 @@ package io.venation.link;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
+import io.venation.internal.CallGate;
+import io.venation.internal.DirectMemory;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalCommit;
 import io.venation.journal.JournalControl;
@@ -17,7 +19,6 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
-import org.agrona.BufferUtil;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemEpochClock;
@@ -46,8 +47,8 @@ public final class LinkWriter implements AutoCloseable {
     private final AtomicLong acknowledged = new AtomicLong();
 
     private final Acknowledgement acknowledgement;
-    private final UnsafeBuffer frames =
-            new UnsafeBuffer(BufferUtil.allocateDirectAligned(JournalReader.BATCH_LIMIT * STRIDE, 64));
+    private final UnsafeBuffer frames = DirectMemory.allocate(JournalReader.BATCH_LIMIT * STRIDE);
+    private final CallGate gate = new CallGate(() -> DirectMemory.free(frames));
     private final int[] payloadLengths = new int[JournalReader.BATCH_LIMIT];
 
     private LinkWriter(
@@ -139,13 +140,20 @@ public final class LinkWriter implements AutoCloseable {
     }
 
     private long append(final DirectBuffer buffer, final int offset, final int length, final int frameCount) {
-        for (int i = 0; i < frameCount; i++) {
-            final int done = i * LatticeFrame.LENGTH;
-            payloadLengths[i] = Math.min(LatticeFrame.LENGTH, length - done);
-            frames.putBytes(i * STRIDE + SealedFrameLayout.FRAME_OFFSET, buffer, offset + done, payloadLengths[i]);
+        if (!gate.enter()) {
+            return ResultCode.CLOSED;
         }
-        sealer.seal(frames.addressOffset(), STRIDE, frameCount, journal.next(), payloadLengths);
-        return journal.append(frames.addressOffset(), STRIDE, frameCount);
+        try {
+            for (int i = 0; i < frameCount; i++) {
+                final int done = i * LatticeFrame.LENGTH;
+                payloadLengths[i] = Math.min(LatticeFrame.LENGTH, length - done);
+                frames.putBytes(i * STRIDE + SealedFrameLayout.FRAME_OFFSET, buffer, offset + done, payloadLengths[i]);
+            }
+            sealer.seal(frames.addressOffset(), STRIDE, frameCount, journal.next(), payloadLengths);
+            return journal.append(frames.addressOffset(), STRIDE, frameCount);
+        } finally {
+            gate.leave();
+        }
     }
 
     /**
@@ -176,6 +184,7 @@ public final class LinkWriter implements AutoCloseable {
      */
     @Override
     public void close() throws IOException {
+        gate.close();
         journal.close();
         if (commit.isStopped()) {
             throw new IOException(commit.failure().getMessage(), commit.failure());

@@ -223,4 +223,10 @@ final class FrameRequests implements FrameBlockHandler {
     long frameCount() {
         return frameCount;
     }
+
+    void close() {
+        if (frames != null) {
+            frames.close();
+        }
+    }
 }

@@ -505,6 +505,7 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
     }
 
     private void leave() {
+        frames.close();
         if (isBroken) {
             session.close();
         } else {

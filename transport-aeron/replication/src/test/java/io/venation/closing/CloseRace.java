@@ -18,9 +18,7 @@ final class CloseRace {
     private static final int ROUND_COUNT = Integer.getInteger("venation.close.rounds", 4);
 
     /** Small buffers are left to the garbage collector. */
-    private static final long DIRECT_LIMIT = 512 << 10;
-
-    private static final long SOCKET_LENGTH = 1 << 20;
+    private static final long DIRECT_LIMIT = 40 << 10;
 
     private CloseRace() {}
 
@@ -63,7 +61,7 @@ final class CloseRace {
         scene.closeOwners();
         leftovers.assertNone();
         try {
-            return directLength() - before - scene.udpSocketCount * SOCKET_LENGTH;
+            return directLength() - before - scene.foreignLength();
         } finally {
             Reference.reachabilityFence(scene);
         }

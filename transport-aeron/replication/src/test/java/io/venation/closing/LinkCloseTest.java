@@ -232,7 +232,6 @@ final class LinkCloseTest extends CloseContract {
         final KeyDirectory b = new KeyDirectory(scene.folder.resolve("b"));
         a.trust("b", b.key().id(), "", "read:orders");
         b.trust("a", a.key().id(), address);
-        scene.udpSocketCount = 2;
         scene.owner(LinkEnd.source(plane(scene), a, address, messages(scene)));
         final LinkEnd sink = scene.subject(LinkEnd.sink(plane(scene), b, "a", scene.folder.resolve("copy")));
         sink.awaitCaughtUp(TIMEOUT);

@@ -141,6 +141,7 @@ final class PeerScenes {
 
     private static void transfer(final Scene scene, final SendAgent sender, final ReceiveAgent receiver)
             throws Exception {
+        scene.uncloseableLength = 120 << 10; // the hasher and the walk of the files
         Turns.until(() -> sender.sentBytes() > 0, sender, receiver);
         assertNull(sender.summary());
         scene.thread(sender::doWork, receiver::doWork, sender::sentBytes);

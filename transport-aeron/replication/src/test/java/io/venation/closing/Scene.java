@@ -1,5 +1,7 @@
 package io.venation.closing;
 
+import io.venation.aeron.EmbeddedDriver;
+import io.venation.aeron.LatticePlane;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 /** Contains one open object of a closeable type, the objects that it needs, and the calls that an application makes. */
 final class Scene {
@@ -30,8 +33,8 @@ final class Scene {
 
     final Path folder;
 
-    /** The garbage collector frees the buffers of these sockets. */
-    int udpSocketCount;
+    /** The direct memory of parts that have no close. */
+    int uncloseableLength;
 
     /** In the order of their start. */
     private final List<AutoCloseable> owners = new ArrayList<>();
@@ -163,5 +166,13 @@ final class Scene {
     /** Stands for any error of an application's callback. */
     static final class CallbackFailure extends Error {
         private static final long serialVersionUID = 1;
+    }
+
+    /** Returns the direct memory that the subject cannot free. Aeron leaves two buffers of each driver to the garbage collector. */
+    long foreignLength() {
+        final long driverCount = Stream.concat(owners.stream(), Stream.of(subject))
+                .filter(part -> part instanceof LatticePlane || part instanceof EmbeddedDriver)
+                .count();
+        return uncloseableLength + driverCount * (132 << 10);
     }
 }

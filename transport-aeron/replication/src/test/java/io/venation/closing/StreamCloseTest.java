@@ -169,7 +169,6 @@ final class StreamCloseTest extends CloseContract {
         final KeyDirectory b = new KeyDirectory(scene.folder.resolve("b"));
         a.trust("b", b.key().id(), address);
         b.trust("a", a.key().id(), "", "publish:1");
-        scene.udpSocketCount = 2;
         final LatticePlane sendingPlane = plane(scene);
         final EncryptedReceiver receiver = EncryptedReceiver.listen(plane(scene), b, address);
         receiving.accept(receiver);

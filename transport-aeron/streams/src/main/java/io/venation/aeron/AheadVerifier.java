@@ -106,4 +106,11 @@ final class AheadVerifier {
         }
         count = 0;
     }
+
+    /** Frees the memory of the verifiers, after {@link #close}. */
+    void trim() {
+        for (final FrameRun run : runs) {
+            run.trim();
+        }
+    }
 }

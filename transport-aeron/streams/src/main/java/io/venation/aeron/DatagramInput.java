@@ -68,8 +68,9 @@ final class DatagramInput {
 
     /** Receives batches from now on, if the system can do that. */
     void openBatch(final DatagramChannel channel, final PlainDatagrams.Images images) {
-        plain = new PlainDatagrams(cipher, images);
-        batch = ReceiveBatch.open(channel);
+        final ReceiveBatch opened = ReceiveBatch.open(channel);
+        plain = opened == null ? null : new PlainDatagrams(cipher, images);
+        batch = opened;
     }
 
     /** Any thread. */
@@ -141,5 +142,15 @@ final class DatagramInput {
             onUndecrypted.accept(buffer, source);
         }
         return source;
+    }
+
+    void free() {
+        if (cipher != null) {
+            cipher.free();
+        }
+        if (batch != null) {
+            batch.free();
+            plain.free();
+        }
     }
 }

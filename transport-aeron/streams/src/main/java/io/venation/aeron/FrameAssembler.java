@@ -5,8 +5,8 @@ import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.internal.DirectMemory;
 import io.venation.seal.internal.ShortFrames;
-import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -19,8 +19,7 @@ final class FrameAssembler {
     private static final int STRIDE = SealedFrameLayout.STRIDE;
     private static final int HEADER_LENGTH = SealedFrameLayout.HEADER_LENGTH;
 
-    private final UnsafeBuffer buffer =
-            new UnsafeBuffer(BufferUtil.allocateDirectAligned(FrameBatch.LIMIT * STRIDE, 64));
+    private final UnsafeBuffer buffer = DirectMemory.allocate(FrameBatch.LIMIT * STRIDE);
     private final FragmentHandler onFragment = this::onFragment;
     private final long[] positions = new long[FrameBatch.LIMIT];
     private final long[] brokenPositions = new long[2];

@@ -8,6 +8,7 @@ import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.internal.DirectMemory;
 import io.venation.receipt.ReceiptFlyweight;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.seal.FrameVerifier;
@@ -88,6 +89,9 @@ public final class FrameImage {
     private Throwable failure;
     /** Set by {@link #stop}, which a handler or another thread can call. */
     private volatile boolean isStopped;
+
+    private boolean isPolling;
+    private boolean isEnded;
 
     /** The sequence after the last valid frame, if the image has short frames or must be continuous. */
     private long verifiedEnd = FrameVerifier.ANY_SEQUENCE;
@@ -313,6 +317,20 @@ public final class FrameImage {
         if (ahead != null) {
             ahead.close();
         }
+        isEnded = true;
+        if (!isPolling) {
+            free();
+        }
+    }
+
+    private void free() {
+        inlineRun.trim();
+        if (ahead != null) {
+            ahead.trim();
+        }
+        if (assembler != null) {
+            DirectMemory.free(assembler.buffer());
+        }
     }
 
     /** Delivers nothing more. Any thread. */
@@ -343,9 +361,14 @@ public final class FrameImage {
         rejectHandler = rejects;
         handledLimit = limit;
         handledCount = 0;
+        isPolling = true;
     }
 
     private int end() {
+        isPolling = false;
+        if (isEnded) { // by the handler
+            close();
+        }
         if (failure != null) {
             final Throwable thrown = failure;
             failure = null;
@@ -616,7 +639,7 @@ public final class FrameImage {
      * Reassembles and verifies up to one batch of frames, unless earlier ones are still undelivered.
      */
     private void assemble() {
-        if (!isDrained()) {
+        if (isEnded || !isDrained()) {
             return;
         }
         run.index = 0;

@@ -6,12 +6,12 @@ import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
 import io.venation.frame.OwnerThread;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.internal.DirectMemory;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.seal.FrameSealer;
 import io.venation.tuning.Profile;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import org.agrona.BufferUtil;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
@@ -120,7 +120,7 @@ public final class FramePublication implements AutoCloseable {
         this.pool = pool;
         staging = publication.maxPayloadLength() >= SealedFrameLayout.LENGTH
                 ? null
-                : new UnsafeBuffer(BufferUtil.allocateDirectAligned(FrameBatch.LIMIT * SealedFrameLayout.STRIDE, 64));
+                : DirectMemory.allocate(FrameBatch.LIMIT * SealedFrameLayout.STRIDE);
         calls = new StreamCalls(client, this::release);
     }
 
@@ -560,6 +560,9 @@ public final class FramePublication implements AutoCloseable {
 
     private void release() {
         try {
+            if (open == null && staging != null) { // the holder of an open claim can still write there
+                DirectMemory.free(staging);
+            }
             if (open != null) {
                 if (!Thread.currentThread().equals(claimer) && claimer.isAlive()) {
                     client.onStrayClaim();

@@ -82,4 +82,10 @@ final class FrameRun extends KernelTask {
     int indexOf(final long position) {
         return (int) (position - this.position) / STRIDE;
     }
+
+    void trim() {
+        if (verifier != null) {
+            verifier.trim();
+        }
+    }
 }

@@ -626,6 +626,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         super.close();
         SocketWait.release(context);
         guard.remove(this);
+        input.free();
     }
 
     /**

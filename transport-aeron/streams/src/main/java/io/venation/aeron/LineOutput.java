@@ -6,6 +6,7 @@ import io.aeron.protocol.HeaderFlyweight;
 import io.venation.aeron.internal.DatagramOutput;
 import java.nio.ByteBuffer;
 import org.agrona.BitUtil;
+import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -202,5 +203,9 @@ final class LineOutput {
 
     private int alignedLength(final int offset) {
         return BitUtil.align(DataHeaderFlyweight.fragmentLength(term, offset), FrameDescriptor.FRAME_ALIGNMENT);
+    }
+
+    void free() {
+        BufferUtil.free(filled);
     }
 }

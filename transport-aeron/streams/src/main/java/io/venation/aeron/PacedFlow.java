@@ -234,6 +234,9 @@ final class PacedFlow extends UnicastFlowControl {
 
     private void setParity(final int groupLength) {
         if (groupLength == 0) {
+            if (parity != null) {
+                parity.free();
+            }
             parity = null;
         } else if (parity == null) {
             parity = new ParityEncoder(groupLength);
@@ -388,5 +391,12 @@ final class PacedFlow extends UnicastFlowControl {
     @Override
     public void close() {
         pacing.remove(this);
+        setParity(0);
+        if (pathOutput != null) {
+            pathOutput.free();
+            if (output != null) { // otherwise it belongs to the socket
+                output.free();
+            }
+        }
     }
 }

@@ -24,6 +24,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.agrona.BufferUtil;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -121,6 +122,15 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
         super.close();
         SocketWait.release(context);
         pacing.remove(this);
+        flows.values().forEach(PacedFlow::close); // a driver that ends does not close its publications
+        BufferUtil.free(copy);
+        if (cipher != null) {
+            cipher.free();
+        }
+        if (output != null) {
+            output.free();
+            batch.free();
+        }
     }
 
     /** Receives a message. On an encrypted socket, it must come from the peer that receives the stream. */

@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import java.nio.ByteBuffer;
+import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 
 /** Builds the parity datagrams of one stream. One thread: the driver's sender. Allocates nothing. */
@@ -91,5 +92,10 @@ final class ParityEncoder {
         spanLength = 0;
         hasPadding = false;
         return bytes.clear().limit(parityLength);
+    }
+
+    void free() {
+        BufferUtil.free(bytes);
+        BufferUtil.free(sum);
     }
 }

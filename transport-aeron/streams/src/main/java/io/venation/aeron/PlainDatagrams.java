@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.agrona.BitUtil;
+import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -151,5 +152,9 @@ final class PlainDatagrams {
     private int difference(final int first, final int second, final int field) {
         return frames.getInt(second + field, ByteOrder.LITTLE_ENDIAN)
                 - frames.getInt(first + field, ByteOrder.LITTLE_ENDIAN);
+    }
+
+    void free() {
+        BufferUtil.free(bytes);
     }
 }

@@ -10,6 +10,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
+import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -216,5 +217,9 @@ final class ReceiveBatch {
         } catch (final UnknownHostException e) {
             throw new IllegalStateException("length=" + host.length, e);
         }
+    }
+
+    void free() {
+        BufferUtil.free(bytes);
     }
 }

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.agrona.BufferUtil;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -22,8 +23,8 @@ public final class DatagramCipher {
     private final Function<ByteBuffer, InetSocketAddress> socket;
     private final NanoClock clock;
     private final AtomicCounter refusals;
-    private final ByteBuffer datagram = newBuffer();
-    private final ByteBuffer encrypted = newBuffer();
+    private ByteBuffer datagram = newBuffer();
+    private ByteBuffer encrypted = newBuffer();
     /** Key of the last datagram that was decrypted. */
     private ReceiveKey lastKey;
 
@@ -212,5 +213,13 @@ public final class DatagramCipher {
      */
     public InetSocketAddress source(final InetSocketAddress address) {
         return lastKey.source(address);
+    }
+
+    /** Frees the direct memory now, instead of leaving it to the garbage collector. Call it after the last datagram. */
+    public void free() {
+        BufferUtil.free(datagram);
+        BufferUtil.free(encrypted);
+        datagram = null;
+        encrypted = null;
     }
 }

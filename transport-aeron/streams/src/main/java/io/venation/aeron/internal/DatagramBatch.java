@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
 import java.util.function.ToIntFunction;
+import org.agrona.BufferUtil;
 
 /**
  * Sends several datagrams with one system call. The caller writes them into its buffer. Linux divides a buffer into datagrams of equal length, of which the last can be
@@ -176,5 +177,9 @@ public final class DatagramBatch {
         final int length = target.sendOne(datagram);
         // A socket that divides does not fragment. If the MTU of the path has shrunk, it refuses single datagrams too.
         return length == 0 && socket.segmentLength() > 0 && socket.divideAt(0) ? target.sendOne(datagram) : length;
+    }
+
+    public void free() {
+        BufferUtil.free(bytes);
     }
 }

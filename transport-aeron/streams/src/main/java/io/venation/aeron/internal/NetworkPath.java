@@ -192,6 +192,7 @@ public final class NetworkPath {
         isClosed = true;
         detach();
         tunnel.close();
+        input.close();
     }
 
     private synchronized void closeIfUnused() {

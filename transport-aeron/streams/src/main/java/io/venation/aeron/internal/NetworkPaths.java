@@ -4,6 +4,7 @@ import io.aeron.Aeron;
 import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.driver.Configuration;
+import io.venation.internal.CallGate;
 import io.venation.security.DatagramCipher;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -39,11 +40,14 @@ public final class NetworkPaths implements AutoCloseable {
     /** By the id of the counter that has the status of the channel. */
     private final Map<Integer, PathSocket> sockets = new ConcurrentHashMap<>();
 
+    /** Lets a socket wait until no path uses its memory. */
+    private final Object turn = new Object();
+
     private volatile NetworkPath[] paths = {};
     /** Carries the answers to publications from the driver's receiver to its sender. The type is the id of the path. */
     private volatile RingBuffer answers;
 
-    private ByteBuffer probe;
+    private final CallGate gate = new CallGate(() -> Tunnel.free(answers));
 
     /**
      * Creates the paths of a driver.
@@ -83,7 +87,9 @@ public final class NetworkPaths implements AutoCloseable {
     }
 
     void remove(final int statusId, final PathSocket socket) {
-        sockets.remove(statusId, socket);
+        synchronized (turn) {
+            sockets.remove(statusId, socket);
+        }
     }
 
     /** Lets a path with keys use the socket of a subscription. Returns false if that has no single socket. */
@@ -153,34 +159,44 @@ public final class NetworkPaths implements AutoCloseable {
     /** Sends the probes that are due, and reads the tunnels. Returns the work done. For the driver's receiver. */
     public int onReceiverTurn() {
         final NetworkPath[] current = paths;
-        final long nowNs = current.length == 0 ? 0 : clock.nanoTime();
+        if (current.length == 0) {
+            return 0;
+        }
+        final long nowNs = clock.nanoTime();
         int work = 0;
-        for (final NetworkPath path : current) {
-            work += path.onTurn(nowNs);
+        synchronized (turn) {
+            for (final NetworkPath path : current) {
+                work += path.onTurn(nowNs);
+            }
         }
         return work;
     }
 
     /** Passes an answer to the driver's sender, or drops it if too many wait. For the driver's receiver. */
     void addAnswer(final int pathId, final DirectBuffer answer, final int length) {
-        if (answers == null) {
-            answers = Tunnel.newRing(ANSWERS_CAPACITY);
+        if (!gate.enter()) {
+            return;
         }
-        answers.write(pathId, answer, 0, Math.min(length, ANSWER_LIMIT));
+        try {
+            if (answers == null) {
+                answers = Tunnel.newRing(ANSWERS_CAPACITY);
+            }
+            answers.write(pathId, answer, 0, Math.min(length, ANSWER_LIMIT));
+        } finally {
+            gate.leave();
+        }
     }
 
     /** Reads the answers to publications, whose type is the id of their path. Returns their number. For the driver's sender. */
     public int pollAnswers(final MessageHandler handler) {
-        final RingBuffer current = answers;
-        return current == null ? 0 : current.read(handler);
-    }
-
-    /** Returns the buffer for all probes. It has zeros after their fields. For the driver's receiver. */
-    ByteBuffer probeBuffer() {
-        if (probe == null) {
-            probe = ByteBuffer.allocateDirect(PathLayout.DATAGRAM_LIMIT);
+        if (answers == null || !gate.enter()) {
+            return 0;
         }
-        return probe.clear();
+        try {
+            return answers.read(handler);
+        } finally {
+            gate.leave();
+        }
     }
 
     long nanoTime() {
@@ -198,5 +214,6 @@ public final class NetworkPaths implements AutoCloseable {
         for (final NetworkPath path : paths) {
             path.close();
         }
+        gate.close();
     }
 }

@@ -4,6 +4,7 @@ import io.venation.security.DatagramCipher;
 import io.venation.security.DatagramPeer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -62,6 +63,7 @@ public final class PathOutput implements DatagramOutput, DatagramBatch.Target {
             return 0;
         }
         if (socket != path.socket()) {
+            free();
             socket = path.socket();
             udp = new SocketOutput(new DatagramBatch(socket.segments(), this), cipher);
         }
@@ -159,5 +161,13 @@ public final class PathOutput implements DatagramOutput, DatagramBatch.Target {
         final int length = datagram.remaining();
         final Route route = path.route();
         return !route.trySpend(length, 0) || socket.segments().send(datagram, route.address()) ? length : 0;
+    }
+
+    public void free() {
+        BufferUtil.free(staging);
+        staging = null;
+        if (udp != null) {
+            udp.batch().free();
+        }
     }
 }

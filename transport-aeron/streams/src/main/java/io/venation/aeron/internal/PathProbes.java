@@ -125,7 +125,7 @@ final class PathProbes implements PathMonitor.Probes {
             final long token,
             final int probeMtu,
             final InetSocketAddress address) {
-        final ByteBuffer buffer = path.socket().driver().probeBuffer();
+        final ByteBuffer buffer = path.socket().probeBuffer();
         fields.wrap(buffer);
         PathLayout.putProbe(fields, type, flags | ownFlags(), round, token, probeMtu, sendMtu());
         PathLayout.putAddress(fields, address);

@@ -13,6 +13,7 @@ import java.nio.channels.DatagramChannel;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -42,6 +43,7 @@ public final class PathSocket {
     private volatile boolean isClosed;
     private int extraLength;
     private Pieces strangerPieces;
+    private ByteBuffer probe;
 
     PathSocket(
             final NetworkPaths driver,
@@ -156,6 +158,7 @@ public final class PathSocket {
     public void close() {
         isClosed = true;
         driver.remove(id, this);
+        BufferUtil.free(probe);
     }
 
     synchronized SegmentedSocket segments() {
@@ -206,5 +209,13 @@ public final class PathSocket {
 
     boolean isClosed() {
         return isClosed;
+    }
+
+    /** Returns the buffer for all probes. It has zeros after their fields. For the driver's receiver. */
+    ByteBuffer probeBuffer() {
+        if (probe == null) {
+            probe = ByteBuffer.allocateDirect(PathLayout.DATAGRAM_LIMIT);
+        }
+        return probe.clear();
     }
 }

@@ -2,6 +2,7 @@ package io.venation.aeron.internal;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.venation.internal.CallGate;
 import io.venation.security.internal.TunnelEnd;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.BitUtil;
+import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
@@ -38,7 +40,11 @@ final class Tunnel {
 
     private volatile Thread writer;
     private volatile boolean isWriting;
-    private volatile boolean isClosed;
+
+    private final CallGate gate = new CallGate(() -> {
+        free(data);
+        free(answers);
+    });
 
     // of the writer
     private final UnsafeBuffer message = new UnsafeBuffer(0, 0);
@@ -56,31 +62,52 @@ final class Tunnel {
 
     /** Returns how many datagrams of this length fit. For the driver's sender. */
     int room(final int length) {
-        if (output.get() == null) {
+        if (!gate.enter()) {
             return 0;
         }
-        if (data == null) {
-            data = newRing(DATA_CAPACITY);
+        try {
+            if (output.get() == null) {
+                return 0;
+            }
+            if (data == null) {
+                data = newRing(DATA_CAPACITY);
+            }
+            final int recordLength = BitUtil.align(length + RecordDescriptor.HEADER_LENGTH, RecordDescriptor.ALIGNMENT);
+            // A record that does not fit before the end of the ring wastes less than its length, and the ring keeps one
+            // header free.
+            return Math.max(0, (DATA_CAPACITY - RecordDescriptor.HEADER_LENGTH - data.size()) / recordLength - 1);
+        } finally {
+            gate.leave();
         }
-        final int recordLength = BitUtil.align(length + RecordDescriptor.HEADER_LENGTH, RecordDescriptor.ALIGNMENT);
-        // A record that does not fit before the end of the ring wastes less than its length, and the ring keeps one
-        // header free.
-        return Math.max(0, (DATA_CAPACITY - RecordDescriptor.HEADER_LENGTH - data.size()) / recordLength - 1);
     }
 
     /** Adds a datagram for which there is room. It can wait until {@link #flush}. */
     void add(final DirectBuffer from, final int offset, final int length) {
-        data.write(TYPE, from, offset, length);
+        if (!gate.enter()) {
+            return;
+        }
+        try {
+            data.write(TYPE, from, offset, length);
+        } finally {
+            gate.leave();
+        }
     }
 
     /** Sends an answer or a probe, or drops it if too many wait. For the driver's receiver. */
     void answer(final DirectBuffer from, final int offset, final int length) {
-        if (output.get() != null) {
-            if (answers == null) {
-                answers = newRing(ANSWER_CAPACITY);
+        if (!gate.enter()) {
+            return;
+        }
+        try {
+            if (output.get() != null) {
+                if (answers == null) {
+                    answers = newRing(ANSWER_CAPACITY);
+                }
+                answers.write(TYPE, from, offset, length);
+                flush();
             }
-            answers.write(TYPE, from, offset, length);
-            flush();
+        } finally {
+            gate.leave();
         }
     }
 
@@ -98,18 +125,25 @@ final class Tunnel {
     }
 
     private void write() {
-        message.wrap(new byte[TunnelEnd.Output.LIMIT]);
-        while (!isClosed) {
-            isWriting = true;
-            end = TunnelEnd.Output.OFFSET;
-            take(answers);
-            take(data);
-            if (end > TunnelEnd.Output.OFFSET) {
-                send();
-            } else if (isEmpty(answers) && isEmpty(data)) { // a read ends at the end of its ring
-                isWriting = false;
-                LockSupport.park();
+        if (!gate.enter()) {
+            return;
+        }
+        try {
+            message.wrap(new byte[TunnelEnd.Output.LIMIT]);
+            while (!gate.isClosed()) {
+                isWriting = true;
+                end = TunnelEnd.Output.OFFSET;
+                take(answers);
+                take(data);
+                if (end > TunnelEnd.Output.OFFSET) {
+                    send();
+                } else if (isEmpty(answers) && isEmpty(data)) { // a read ends at the end of its ring
+                    isWriting = false;
+                    LockSupport.park();
+                }
             }
+        } finally {
+            gate.leave();
         }
     }
 
@@ -147,16 +181,29 @@ final class Tunnel {
 
     /** Waits until the connection has taken all datagrams, or for at most a time. */
     void drain(final long limitNs) {
-        for (long leftNs = limitNs;
-                leftNs > 0 && !isClosed && (!isEmpty(data) || !isEmpty(answers) || isWriting);
-                leftNs -= DRAIN_PAUSE_NS) {
-            LockSupport.parkNanos(DRAIN_PAUSE_NS);
+        if (!gate.enter()) {
+            return;
+        }
+        try {
+            for (long leftNs = limitNs;
+                    leftNs > 0 && !gate.isClosed() && (!isEmpty(data) || !isEmpty(answers) || isWriting);
+                    leftNs -= DRAIN_PAUSE_NS) {
+                LockSupport.parkNanos(DRAIN_PAUSE_NS);
+            }
+        } finally {
+            gate.leave();
         }
     }
 
     void close() {
-        isClosed = true;
+        gate.close();
         output.set(null);
         LockSupport.unpark(writer);
+    }
+
+    static void free(final RingBuffer ring) {
+        if (ring != null) {
+            BufferUtil.free(ring.buffer());
+        }
     }
 }

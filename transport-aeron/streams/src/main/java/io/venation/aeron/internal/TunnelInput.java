@@ -1,11 +1,13 @@
 package io.venation.aeron.internal;
 
+import io.venation.internal.CallGate;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.MessageHandler;
@@ -23,6 +25,10 @@ final class TunnelInput {
     private final MessageHandler handler = this::deliver;
     private volatile RingBuffer ring;
     private ByteBuffer datagram;
+    private final CallGate gate = new CallGate(() -> {
+        Tunnel.free(ring);
+        BufferUtil.free(datagram);
+    });
 
     /** Creates an input whose consumer gets each datagram at the start of a buffer, up to its position. */
     TunnelInput(final Consumer<ByteBuffer> consumer) {
@@ -50,17 +56,30 @@ final class TunnelInput {
 
     /** The threads of an old and a new connection can overlap. */
     private synchronized boolean tryAdd(final DirectBuffer message, final int offset, final int length) {
-        if (ring == null) {
-            datagram = ByteBuffer.allocateDirect(PathLayout.DATAGRAM_LIMIT);
-            ring = Tunnel.newRing(CAPACITY);
+        if (!gate.enter()) {
+            return true;
         }
-        return ring.write(TYPE, message, offset, length);
+        try {
+            if (ring == null) {
+                datagram = ByteBuffer.allocateDirect(PathLayout.DATAGRAM_LIMIT);
+                ring = Tunnel.newRing(CAPACITY);
+            }
+            return ring.write(TYPE, message, offset, length);
+        } finally {
+            gate.leave();
+        }
     }
 
     /** Delivers the waiting datagrams, and returns the number of their messages. For the driver's receiver. */
     int poll() {
-        final RingBuffer current = ring;
-        return current == null ? 0 : current.read(handler);
+        if (ring == null || !gate.enter()) {
+            return 0;
+        }
+        try {
+            return ring.read(handler);
+        } finally {
+            gate.leave();
+        }
     }
 
     private void deliver(final int type, final MutableDirectBuffer message, final int offset, final int length) {
@@ -70,5 +89,9 @@ final class TunnelInput {
             consumer.accept(datagram.position(datagramLength));
             next += Short.BYTES + datagramLength;
         }
+    }
+
+    void close() {
+        gate.close();
     }
 }

@@ -146,8 +146,7 @@ public final class FrameCursor implements AutoCloseable {
 
     private boolean areValid(final long first) throws IOException {
         for (long sequence = first; sequence < next; sequence++) {
-            if (journal.read(sequence, sequence + 1) != 1
-                    || verifier.verify(journal.address(), SealedFrameLayout.LENGTH, 1, sequence, true) != 1) {
+            if (!journal.readIntact(sequence)) {
                 return false;
             }
         }
@@ -388,6 +387,6 @@ public final class FrameCursor implements AutoCloseable {
 
     @Override
     public void close() {
-        CloseHelper.quietCloseAll(journal, control);
+        CloseHelper.quietCloseAll(journal, control, verifier::trim, chain::trim);
     }
 }

@@ -181,5 +181,6 @@ public final class MessageSearch implements AutoCloseable {
     @Override
     public void close() {
         journal.close();
+        verifier.trim();
     }
 }

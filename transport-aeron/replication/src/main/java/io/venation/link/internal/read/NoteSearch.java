@@ -11,22 +11,23 @@ import io.venation.link.GapNote;
 import io.venation.message.internal.MessageLayout;
 import io.venation.message.internal.NoteLayout;
 import io.venation.receipt.ReceiptLayout;
-import io.venation.seal.FrameVerifier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Finds the notes of a journal by the lengths in its receipts. It needs no stored index, which a sink of an earlier release would not
  * maintain. It caches the notes of each segment until that file changes. Any thread.
  */
 public final class NoteSearch {
-    private static final Map<Path, NoteSearch> BY_DIRECTORY = new ConcurrentHashMap<>();
+    private static final int DIRECTORY_LIMIT = 4_096;
+    private static final SequencedMap<Path, NoteSearch> BY_DIRECTORY = new LinkedHashMap<>(16, 0.75f, true);
 
     /** Identifies the content of a segment. */
     private record Version(UUID streamId, long generation, long first, long end, long modifiedMs) {}
@@ -39,7 +40,10 @@ public final class NoteSearch {
     }
 
     /** Returns the search that all threads of the process share. */
-    public static NoteSearch of(final Path directory) {
+    public static synchronized NoteSearch of(final Path directory) {
+        if (BY_DIRECTORY.size() > DIRECTORY_LIMIT) {
+            BY_DIRECTORY.pollFirstEntry();
+        }
         return BY_DIRECTORY.computeIfAbsent(directory, NoteSearch::new);
     }
 
@@ -58,8 +62,6 @@ public final class NoteSearch {
             return List.of();
         }
         final FrameKernels kernels = Kernels.select();
-        final FrameVerifier verifier =
-                new FrameVerifier(kernels, control.header().suite());
         final Map<Version, List<GapNote>> segments = new HashMap<>();
         final List<GapNote> all = new ArrayList<>();
         try (JournalReader journal = new JournalReader(directory, control, kernels)) {
@@ -70,8 +72,7 @@ public final class NoteSearch {
                 final long end = Math.min(readable, first + control.header().segmentFrames());
                 final Version version = new Version(
                         control.header().streamId(), generation, first, end, SegmentFiles.modifiedMs(directory, first));
-                final List<GapNote> notes =
-                        cache.containsKey(version) ? cache.get(version) : scan(journal, verifier, first, end);
+                final List<GapNote> notes = cache.containsKey(version) ? cache.get(version) : scan(journal, first, end);
                 segments.put(version, notes);
                 for (final GapNote note : notes) {
                     if (all.isEmpty() || !all.getLast().equals(note)) { // the last note of a segment has a copy
@@ -85,8 +86,7 @@ public final class NoteSearch {
         return List.copyOf(all);
     }
 
-    private static List<GapNote> scan(
-            final JournalReader journal, final FrameVerifier verifier, final long first, final long end)
+    private static List<GapNote> scan(final JournalReader journal, final long first, final long end)
             throws IOException {
         final List<GapNote> notes = new ArrayList<>();
         long sequence = first;
@@ -97,7 +97,7 @@ public final class NoteSearch {
             }
             for (int i = 0; i < Math.max(1, count); i++, sequence++) { // near damage, one frame at a time
                 if ((count <= 0 || NoteLayout.hasLength(journal.receipts() + (long) i * ReceiptLayout.LENGTH))
-                        && isNote(journal, verifier, sequence)) {
+                        && isNote(journal, sequence)) {
                     notes.add(decode(journal.address() + SealedFrameLayout.FRAME_OFFSET));
                 }
             }
@@ -105,11 +105,10 @@ public final class NoteSearch {
         return notes;
     }
 
-    private static boolean isNote(final JournalReader journal, final FrameVerifier verifier, final long sequence)
-            throws IOException {
+    private static boolean isNote(final JournalReader journal, final long sequence) throws IOException {
         final long sealed = journal.address();
-        return journal.read(sequence, sequence + 1) == 1
-                && NoteLayout.isNote(sealed + SealedFrameLayout.FRAME_OFFSET, sealed + SealedFrameLayout.RECEIPT_OFFSET)
-                && verifier.verify(sealed, SealedFrameLayout.LENGTH, 1, sequence, true) == 1;
+        return journal.readIntact(sequence)
+                && NoteLayout.isNote(
+                        sealed + SealedFrameLayout.FRAME_OFFSET, sealed + SealedFrameLayout.RECEIPT_OFFSET);
     }
 }

@@ -238,6 +238,7 @@ final class SinkSession extends LinkSession<SinkLane> {
     @Override
     public void release() {
         CloseHelper.quietClose(input);
+        verifiers.values().forEach(FrameVerifier::trim);
     }
 
     @Override
