@@ -30,6 +30,7 @@ public final class OmittedEntries {
     private final List<Entry> failed = new ArrayList<>();
     private long skippedCount;
     private long failedCount;
+    private long failedDeletionCount;
 
     /** Creates a collector that gives no warnings. */
     public OmittedEntries() {
@@ -44,20 +45,26 @@ public final class OmittedEntries {
     /** Adds an entry whose absence leaves the job complete. */
     public synchronized void skip(final byte[] relative, final String reason) {
         skippedCount++;
-        add(skipped, "skipped: ", new Entry(text(relative), reason));
+        add(skipped, "skipped: " + text(relative), new Entry(text(relative), reason));
     }
 
-    /** Adds an entry whose absence makes the job incomplete. */
+    /** Adds an entry whose absence makes the job incomplete, or a receiver's report of surplus entries that stay. */
     public synchronized void fail(final byte[] relative, final String reason) {
         failedCount++;
-        add(failed, "not copied: ", new Entry(text(relative), reason));
+        final Entry entry = new Entry(text(relative), reason);
+        if (SurplusEntries.isReason(reason)) {
+            failedDeletionCount++;
+            add(failed, entry.path().equals(".") ? "not deleted" : "not deleted: " + entry.path(), entry);
+        } else {
+            add(failed, "not copied: " + entry.path(), entry);
+        }
     }
 
     private void add(final List<Entry> list, final String label, final Entry entry) {
         if (list.size() < LIST_LIMIT) {
             list.add(entry);
         }
-        onWarning.accept(PrintableText.of(label + entry.path() + ": " + entry.reason()));
+        onWarning.accept(PrintableText.of(label + ": " + entry.reason()));
     }
 
     private static String text(final byte[] path) {
@@ -76,6 +83,7 @@ public final class OmittedEntries {
         failed.clear();
         skippedCount = 0;
         failedCount = 0;
+        failedDeletionCount = 0;
     }
 
     /** Returns whether no entry has failed. */
@@ -89,6 +97,11 @@ public final class OmittedEntries {
 
     public synchronized long failedCount() {
         return failedCount;
+    }
+
+    /** Returns the part of {@link #failedCount} that concerns surplus entries. One such failure can stand for many entries. */
+    public synchronized long failedDeletionCount() {
+        return failedDeletionCount;
     }
 
     /** Returns the first {@link #LIST_LIMIT} skipped entries. */

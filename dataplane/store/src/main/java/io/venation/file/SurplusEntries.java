@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 
 /**
@@ -20,6 +21,9 @@ import org.agrona.CloseHelper;
  */
 final class SurplusEntries implements AutoCloseable {
     private static final int STEP_COUNT = 256;
+    // The protocol has one outcome for all failures, so a sender recognizes these by their texts.
+    private static final String REFUSED = "surplus entries cannot be deleted (";
+    private static final String LIMITED = "--max-delete leaves ";
 
     private static final class Level {
         byte[] path;
@@ -30,24 +34,39 @@ final class SurplusEntries implements AutoCloseable {
         Iterator<Path> names;
         int mode = DirectoryModes.WRITABLE;
         boolean isWritable;
+        boolean keepsEntries;
         /** The directory in its parent, or null if it stays. */
         TargetEntry surplus;
     }
 
     private final CopiedEntries entries;
     private final boolean isDryRun;
+    private final Consumer<byte[]> onEmptied;
     private final Deque<Level> levels = new ArrayDeque<>();
     private long deletedCount;
     /** Surplus entries beyond the limit. */
     private long sparedCount;
 
-    SurplusEntries(final OpenDirectory root, final CopiedEntries entries, final boolean isDryRun) throws IOException {
+    /** {@code onEmptied} receives each directory in which no entry stays. */
+    SurplusEntries(
+            final OpenDirectory root,
+            final CopiedEntries entries,
+            final boolean isDryRun,
+            final Consumer<byte[]> onEmptied)
+            throws IOException {
+        this.onEmptied = onEmptied;
         this.entries = entries;
         this.isDryRun = isDryRun;
         final byte[] top = {};
         if (!entries.isKept(top) || entries.isListed(top)) {
             enter(top, root.below(RawPath.relative(entries.locateDirectory(top))), null);
         }
+    }
+
+    /** Returns whether a receiver gives this reason for entries that it has not deleted. */
+    static boolean isReason(final String reason) {
+        final String text = reason.replaceFirst("^at the target: ", "");
+        return text.startsWith(REFUSED) || text.startsWith(LIMITED);
     }
 
     /** Does a part of the work, and returns whether all is done. */
@@ -62,6 +81,9 @@ final class SurplusEntries implements AutoCloseable {
                     visit(level, path, new TargetEntry(level.directory, name));
                 } else {
                     leave();
+                    if (!level.keepsEntries) {
+                        onEmptied.accept(path);
+                    }
                     if (level.surplus != null) {
                         delete(path, level.surplus);
                     }
@@ -70,15 +92,12 @@ final class SurplusEntries implements AutoCloseable {
                 // another process has removed it
             } catch (final IOException e) {
                 keepParents();
-                entries.report(
-                        path,
-                        new IOException("surplus entries cannot be deleted (" + FileCommitter.reason(e) + ")", e));
+                entries.report(path, new IOException(REFUSED + FileCommitter.reason(e) + ")", e));
             }
         }
         if (levels.isEmpty() && sparedCount > 0) {
-            final String text =
-                    "--max-delete leaves " + sparedCount + (sparedCount == 1 ? " surplus entry" : " surplus entries")
-                            + ": list them with --dry-run, or raise the limit";
+            final String text = LIMITED + sparedCount + (sparedCount == 1 ? " surplus entry" : " surplus entries")
+                    + ": raise the limit. A dry run without the limit lists all";
             sparedCount = 0;
             entries.report(new byte[0], new IOException(text));
         }
@@ -132,12 +151,14 @@ final class SurplusEntries implements AutoCloseable {
     private void keepParents() {
         for (final Level level : levels) {
             level.surplus = null;
+            level.keepsEntries = true;
         }
     }
 
     private void delete(final byte[] path, final TargetEntry entry) throws IOException {
         if (deletedCount == entries.options().deleteLimit) {
             sparedCount++;
+            levels.element().keepsEntries = true;
             return;
         }
         if (!isDryRun) {

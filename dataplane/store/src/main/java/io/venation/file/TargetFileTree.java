@@ -508,7 +508,7 @@ public final class TargetFileTree implements AutoCloseable {
                         .accept(SOURCE, "--delete removes nothing, because an entry could not be written");
             } else {
                 lookups.close();
-                surplus = new SurplusEntries(root, entries, false);
+                surplus = new SurplusEntries(root, entries, false, _ -> {});
             }
         }
         return surplus == null || surplus.step();

@@ -27,6 +27,8 @@ import java.util.Set;
 final class TargetFinisher implements AutoCloseable {
     static final String HAS_CONTENTS =
             "is a directory with contents, but the source has none there: move it away first, or use --delete";
+    static final String KEEPS_CONTENTS =
+            "is a directory whose contents were not deleted, but the source has none there: move it away first";
     /** Entries that one call of {@link #step} reads. */
     private static final int STEP_COUNT = 16;
 
@@ -195,10 +197,7 @@ final class TargetFinisher implements AutoCloseable {
             try {
                 Files.delete(entry.place());
             } catch (final DirectoryNotEmptyException _) {
-                throw new KindConflict(
-                        entries.deletes()
-                                ? "is a directory whose contents were not deleted, but the source has none there: move it away first"
-                                : HAS_CONTENTS);
+                throw new KindConflict(entries.deletes() ? KEEPS_CONTENTS : HAS_CONTENTS);
             }
         }
         temporary.renameTo(entry.name());

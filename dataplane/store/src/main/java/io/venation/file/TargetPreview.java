@@ -9,10 +9,13 @@ import static io.venation.file.EntryStates.isSameFile;
 
 import io.venation.file.internal.CopiedModes;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import org.agrona.CloseHelper;
 
 /** Finds what a {@link TargetFileTree} would change, for a dry run. It creates and changes nothing, and reads no contents. One thread. */
@@ -22,6 +25,9 @@ public final class TargetPreview implements AutoCloseable {
     private final OpenDirectory root;
 
     private final DirectoryCursor cursor;
+    /** The directories with contents that are in the way of a file or link, with the actions of {@link #whenReplaceable}. */
+    private final SequencedMap<ByteBuffer, Runnable> obstacles = new LinkedHashMap<>();
+
     private SurplusEntries surplus;
 
     /** Takes the arguments of a {@link TargetFileTree}, and refuses the same names. */
@@ -51,17 +57,36 @@ public final class TargetPreview implements AutoCloseable {
         entries.keep(relative, there);
         if (there != null && isDirectory(there)) {
             entries.list(relative);
-            try {
-                if (!isDirectory
-                        && !entries.deletes()
-                        && !SourceMark.isEmpty(cursor.find(path).place())) {
-                    throw new KindConflict(TargetFinisher.HAS_CONTENTS);
-                }
-            } catch (final IOException e) {
-                entries.fail(relative, e);
+            if (!isDirectory && hasContents(path)) {
+                obstacles.put(ByteBuffer.wrap(relative.clone()), () -> {});
             }
         }
         return there;
+    }
+
+    private boolean hasContents(final byte[] path) {
+        try {
+            return !SourceMark.isEmpty(cursor.find(path).place());
+        } catch (final IOException _) {
+            return true;
+        }
+    }
+
+    /**
+     * Runs an action if a noted entry can be copied. If a directory with contents is in its way, {@link #finish} runs the action when the
+     * deletion would empty that directory, or else reports a failure.
+     */
+    public void whenReplaceable(final byte[] relative, final Runnable action) {
+        if (obstacles.replace(ByteBuffer.wrap(relative), action) == null) {
+            action.run();
+        }
+    }
+
+    private void onEmptied(final byte[] relative) {
+        final Runnable action = obstacles.remove(ByteBuffer.wrap(relative));
+        if (action != null) {
+            action.run();
+        }
     }
 
     /** Notes a directory of the source, and returns whether it exists. */
@@ -126,13 +151,21 @@ public final class TargetPreview implements AutoCloseable {
     public void confirmCompleteScan() throws IOException {
         final EntryState top = state(entries.locateDirectory(new byte[0]));
         if (entries.deletes() && surplus == null && top != null && isDirectory(top)) {
-            surplus = new SurplusEntries(root, entries, true);
+            surplus = new SurplusEntries(root, entries, true, this::onEmptied);
         }
     }
 
-    /** Reports some of the entries that would be deleted, and returns whether all are reported. */
+    /** Reports some of the entries that would be deleted or would fail, and returns whether all are reported. */
     public boolean finish() {
-        return surplus == null || surplus.step();
+        if (surplus != null && !surplus.step()) {
+            return false;
+        }
+        if (!obstacles.isEmpty()) {
+            entries.fail(
+                    obstacles.pollFirstEntry().getKey().array(),
+                    new KindConflict(entries.deletes() ? TargetFinisher.KEEPS_CONTENTS : TargetFinisher.HAS_CONTENTS));
+        }
+        return obstacles.isEmpty();
     }
 
     @Override

@@ -98,29 +98,23 @@ final class InboundPreview implements InboundContent {
 
     private void onFile(final FilePreviewDecoder message) {
         final byte[] path = request.entry(message.pathLength(), message::getPath);
-        final long failedCount = request.failedCount();
         final boolean looksEqual = target.hasFile(
                 path,
                 message.length(),
                 message.mode(),
                 EntryFields.modified(message.modifiedSeconds(), message.modifiedNanos()));
-        if (request.failedCount() == failedCount) {
-            reportUnless(
-                    request.has(TransferFeature.INCREMENTAL)
-                            ? target.keepIfUnchanged(
-                                    path,
-                                    EntryFields.stamp(message.stamp()),
-                                    request.owner(message.uid(), message.gid()))
-                            : looksEqual
-                                    && !target.hasOtherAttributes(
-                                            path, null, request.owner(message.uid(), message.gid())),
-                    path);
-        }
+        reportUnless(
+                request.has(TransferFeature.INCREMENTAL)
+                        ? target.keepIfUnchanged(
+                                path, EntryFields.stamp(message.stamp()), request.owner(message.uid(), message.gid()))
+                        : looksEqual
+                                && !target.hasOtherAttributes(path, null, request.owner(message.uid(), message.gid())),
+                path);
     }
 
     private void reportUnless(final boolean isInPlace, final byte[] path) {
         if (!isInPlace) {
-            request.report(EntryOutcome.WOULD_COPY, path, "");
+            target.whenReplaceable(path, () -> request.report(EntryOutcome.WOULD_COPY, path, ""));
         }
     }
 

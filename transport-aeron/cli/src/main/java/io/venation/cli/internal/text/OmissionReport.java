@@ -37,8 +37,14 @@ public final class OmissionReport {
         if (omitted.isComplete()) {
             return VenationMain.EXIT_OK;
         }
-        console.error("incomplete: " + count(omitted.failedCount())
-                + " not copied. Remove the cause and run the command again, or " + remedy);
+        final long uncopiedCount = omitted.failedCount() - omitted.failedDeletionCount();
+        if (uncopiedCount > 0) {
+            console.error("incomplete: " + count(uncopiedCount)
+                    + " not copied. Remove the cause and run the command again, or " + remedy);
+        }
+        if (omitted.failedDeletionCount() > 0) {
+            console.error("incomplete: the target keeps surplus entries. Remove the cause and run the command again");
+        }
         return VenationMain.EXIT_INCOMPLETE;
     }
 

@@ -31,8 +31,10 @@ public record TransferReport(TransferSummary summary, TransferDetails details) {
         final String label = name() + " from " + summary.peer() + ": ";
         print(console, label, Map.of("failed_count", details.failedEntries()), json);
         if (summary.ok() && !isComplete()) {
-            console.error(label + "incomplete: " + OmissionReport.count(details.failedEntries())
-                    + " not copied. The sender's output has the list");
+            final String problem = has(TransferFeature.DELETE)
+                    ? "entries were not copied or not deleted"
+                    : OmissionReport.count(details.failedEntries()) + " not copied";
+            console.error(label + "incomplete: " + problem + ". The sender's output has the list");
         }
     }
 

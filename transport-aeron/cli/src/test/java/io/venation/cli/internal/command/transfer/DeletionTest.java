@@ -1,8 +1,12 @@
 package io.venation.cli.internal.command.transfer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.file.FileState;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -100,12 +104,26 @@ final class DeletionTest extends CopyFolder {
         write("src/new", "copy/a", "copy/b", "copy/c");
         final String line = "replicate @src @copy " + option + " --max-delete=";
         run(2, "0 or more", line + -1);
-        run(3, "leaves 3 surplus entries", line + 0);
+        final String errors = run(3, "not deleted: at the target: --max-delete leaves 3 surplus entries", line + 0)
+                .err();
+        assertFalse(errors.contains("not copied") || errors.contains("--exclude"), errors);
         assertEquals("a b c new", files("copy"));
         run(3, "leaves 1 surplus entry", line + "2 --dry-run");
         run(3, "leaves 1 surplus entry", line + 2);
         run(0, "", line + 1);
         assertEquals("new", files("copy"));
+    }
+
+    @Test
+    void shouldPreviewACopyOnlyIfTheDeletionMakesWayForIt() throws Exception {
+        write("src/d", "copy/d/e/1", "copy/d/2");
+        final String line = "replicate @src @copy --dry-run ";
+        for (final String options : List.of("--delete --max-delete=2", "--delete --exclude=1", "--incremental")) {
+            assertFalse(run(3, "1 entry not copied", line + options).out().contains("copy d"), options);
+        }
+        assertTrue(run(0, "", line + "--delete --max-delete=3").out().contains("copy d\n"));
+        sh("ln -sf other src/d");
+        assertFalse(run(3, "not copied: d: ", line.strip()).out().contains("copy d"));
     }
 
     @Test
