@@ -26,6 +26,8 @@ final class DeletionGuard {
     private static final int ANCESTOR_LIMIT = 500;
     private static final int IS_EMPTY = 1;
     private static final int HAS_OWN_NAME = 2;
+    /** Replaces the file system of an unusable index, until a run has a source with entries or deletes. */
+    private static final long UNKNOWN = 1;
 
     // Notes in the index. No entry of a copy has such a path.
     private static final byte[] FILE_SYSTEM =
@@ -96,7 +98,11 @@ final class DeletionGuard {
      * @throws FileTreeException if the deletion is refused.
      */
     static void check(final TargetOptions options, final Path copy, final TargetIndex index) throws IOException {
-        final long lastFileSystem = index == null ? 0 : index.retain(FILE_SYSTEM);
+        final boolean isUnusable = index != null && index.isUnusable();
+        if (isUnusable) {
+            index.note(FILE_SYSTEM, UNKNOWN);
+        }
+        final long lastFileSystem = isUnusable ? UNKNOWN : index == null ? 0 : index.retain(FILE_SYSTEM);
         final boolean hadOwnName = index != null && index.retain(OWN_NAME) != 0;
         if (options.description.length < ANCESTORS_OFFSET) {
             return;
@@ -113,7 +119,9 @@ final class DeletionGuard {
             if (isEmpty && lastFileSystem != 0 && lastFileSystem != fileSystem) {
                 throw refusal(
                         copy,
-                        "would be emptied, but SOURCE is empty and on another file system than in the last run: mount it");
+                        lastFileSystem == UNKNOWN
+                                ? "would be emptied, but SOURCE is empty, and the index that identifies its file system was damaged or unreadable: mount SOURCE"
+                                : "would be emptied, but SOURCE is empty and on another file system than in the last run: mount it");
             }
             final byte[] name = options.sourceName;
             if (RawPath.defect(name) == null

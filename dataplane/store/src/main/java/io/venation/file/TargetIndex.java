@@ -47,6 +47,7 @@ final class TargetIndex {
     private Long2LongHashMap previous = new Long2LongHashMap(0);
     private long seed = new SecureRandom().nextLong();
     private boolean isChanged;
+    private boolean isLoaded;
 
     /** Reads the index of one source's copy at an absolute path. The file has a name that a {@link FileTreeWalk} skips. */
     TargetIndex(final TargetOptions options, final Path copy) {
@@ -90,8 +91,14 @@ final class TargetIndex {
             if ((int) checksum.getValue() == in.readInt()) {
                 previous = entries;
                 seed = storedSeed;
+                isLoaded = true;
             }
         }
+    }
+
+    /** Returns whether the last run has left an index that is damaged, unreadable or too large for the heap. */
+    boolean isUnusable() {
+        return !isLoaded && Files.exists(file);
     }
 
     private long value(final byte[] stamp, final EntryState state) {

@@ -85,7 +85,8 @@ public final class TargetOptions {
     }
 
     /**
-     * Refuses the copy if the source is inside it, or is empty and on another file system than in the last run.
+     * Refuses the copy if the source is inside it, or is empty and on another file system than in the last run. With an unusable
+     * index, it refuses each empty source.
      *
      * @param sourceName also refuses a copy with a directory of this name that did not come from the source. It can be empty.
      */

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.cli.CommandRun;
+import io.venation.cli.Forked;
 import io.venation.file.FileState;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +60,29 @@ final class DeletionTest extends CopyFolder {
         assertEquals("a", files("copy"));
         run(0, "", "replicate @src @copy --delete --force-delete");
         assertEquals("", files("copy"));
+    }
+
+    @Test
+    void shouldRefuseAnEmptySourceIfTheIndexIsDamaged() throws Exception {
+        write("src/a");
+        replicateWithOwnIndex(0, "--delete");
+        sh("rm src/a; printf XXXX | dd of=$(echo cache/venation/copies/.*-index) bs=1 seek=20 conv=notrunc");
+        assertTrue(replicateWithOwnIndex(1, "--delete").contains(INSIST));
+        replicateWithOwnIndex(0, "--incremental"); // writes a new index
+        assertTrue(replicateWithOwnIndex(1, "--delete").contains("was damaged"));
+        assertEquals("a", files("copy"));
+    }
+
+    private String replicateWithOwnIndex(final int exitCode, final String option) throws Exception {
+        final CommandRun run = Forked.run(
+                List.of(),
+                Map.of("XDG_CACHE_HOME", folder + "/cache"),
+                "replicate",
+                folder + "/src",
+                folder + "/copy",
+                option);
+        assertEquals(exitCode, run.exitCode(), run::toString);
+        return run.err();
     }
 
     @Test
