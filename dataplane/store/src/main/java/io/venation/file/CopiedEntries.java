@@ -21,6 +21,9 @@ final class CopiedEntries {
     /** EIO, ENOMEM, ENFILE, EMFILE, ENOSPC, EROFS and EDQUOT would also hit the next entries. */
     private static final int[] FATAL_ERRORS = {5, 12, 23, 24, 28, 30, 122};
 
+    /** EFBIG, and EINVAL from a seek over a hole, show that one file is longer than the target permits. */
+    private static final int[] LENGTH_ERRORS = {22, 27};
+
     private static final byte[] NO_STAMP = {};
     /** Heap for an entry of {@link #spellings}, including the growth of the table. */
     private static final int SPELLING_BYTES = 56;
@@ -252,7 +255,7 @@ final class CopiedEntries {
 
     /** Does the same as {@link #fail} for a failure that leaves no entry of the source missing. */
     void report(final byte[] relative, final IOException cause) {
-        if (isFatal(cause)) {
+        if (isAny(cause, FATAL_ERRORS)) {
             throw failure(relative, cause);
         }
         options.onFailure.accept(relative, failure(relative, cause));
@@ -269,9 +272,14 @@ final class CopiedEntries {
         return RawPath.resolve(root, isFile || relative.length == 0 ? top : RawPath.below(top, relative));
     }
 
+    /** Returns whether a failed write leaves other files that can be written. Any thread. */
+    boolean concernsOneFile(final IOException cause) {
+        return !isFile && isAny(cause, LENGTH_ERRORS);
+    }
+
     /** Compares texts, because the exceptions of the JDK have no error number. */
-    private static boolean isFatal(final IOException cause) {
+    private static boolean isAny(final IOException cause, final int[] errors) {
         final String reason = FileCommitter.reason(cause);
-        return IntStream.of(FATAL_ERRORS).anyMatch(errno -> reason.contains(SystemCall.text(errno)));
+        return IntStream.of(errors).anyMatch(errno -> reason.contains(SystemCall.text(errno)));
     }
 }

@@ -180,15 +180,30 @@ public final class FileSink {
     private void add(final ByteBuffer bytes) throws IOException {
         final int count = bytes.remaining();
         if (entry != null && (writer != null || (!old.continuesWith(bytes) && tryCreate()))) {
-            writer.add(bytes, receivedLength);
+            try {
+                writer.add(bytes, receivedLength);
+            } catch (final IOException e) {
+                onWriteError(e);
+            }
         }
         receivedLength += count;
     }
 
     private void flush() throws IOException {
-        if (writer != null) {
-            writer.flush();
+        if (entry != null && writer != null) {
+            try {
+                writer.flush();
+            } catch (final IOException e) {
+                onWriteError(e);
+            }
         }
+    }
+
+    private void onWriteError(final IOException cause) throws IOException {
+        if (!entries.concernsOneFile(cause)) {
+            throw cause;
+        }
+        fail(cause);
     }
 
     /** Counts a chunk that the old copy no longer has. The file fails. */
@@ -262,12 +277,17 @@ public final class FileSink {
         if (entry == null || (writer == null && (tryKeep(keptMode, modified) || !tryCreate()))) {
             return false;
         }
-        if (old != null && !old.copyTo(writer)) {
-            fail(new IOException(OLD_COPY_CHANGED));
+        try {
+            if (old != null && !old.copyTo(writer)) {
+                fail(new IOException(OLD_COPY_CHANGED));
+                return false;
+            }
+            writer.end(length);
+        } catch (final IOException e) {
+            onWriteError(e);
             return false;
         }
         CloseHelper.close(old);
-        writer.end(length);
         if (origin != null) {
             origin.mark(temporary.place());
         }

@@ -3,8 +3,12 @@ package io.venation.cli.internal.command.transfer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.cli.CommandRun;
+import io.venation.cli.Forked;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +50,27 @@ final class ForeignTargetTest extends CopyFolder {
                 .out();
         assertTrue(result.contains("\"files\":2,\"complete\":false,\"failed_count\":3"), result);
         assertEquals("A z", files("usb/copy"));
+    }
+
+    @Test
+    void shouldRestoreTheFilesAfterOneThatIsTooLarge() throws Exception {
+        write("src/a", "src/z");
+        sh("cd src; yes | head -c 5M >data; truncate -s 5M hole");
+        run(0, "", "snapshot create --store @store monday @src");
+        final CommandRun run = Forked.run(
+                List.of("sh", "-c", "ulimit -f 4000; exec \"$@\"", "sh"),
+                Map.of(),
+                "snapshot",
+                "restore",
+                "--store",
+                folder + "/store",
+                "monday",
+                folder + "/copy");
+        assertEquals(3, run.exitCode(), run::toString);
+        assertTrue(run.err().contains("2 entries not copied"), run::toString);
+        assertEquals("a z", files("copy"));
+        run(0, "", "snapshot restore --store @store monday @copy");
+        sh("diff -r src copy");
     }
 
     @Test

@@ -369,7 +369,6 @@ final class ReplicateProcessTest {
         assertLeft(target);
     }
 
-    /** Simulates a full disk with a limit on the size of files, which needs no privileges. */
     @Test
     @Tag("slow")
     void shouldLeaveNothingWhereAFileBecomesTooLarge() throws Exception {
@@ -381,7 +380,8 @@ final class ReplicateProcessTest {
                 "replicate",
                 source.toString(),
                 target.toString());
-        assertFailure(outcome, "large");
+        assertEquals(3, outcome.exitCode(), outcome::toString);
+        assertTrue(outcome.err().contains("not copied: large: "), outcome::toString);
         assertLeft(target);
     }
 
@@ -391,7 +391,7 @@ final class ReplicateProcessTest {
     void shouldLeaveNothingWhereTheDiskIsFull() throws Exception {
         final Path disk = Files.createDirectory(folder.resolve("disk"));
         if (!IS_ROOT || !mount(disk)) {
-            return; // shouldLeaveNothingWhereAFileBecomesTooLarge tests the same with a limit
+            return;
         }
         try {
             Files.createDirectory(source);
