@@ -186,6 +186,7 @@ final class CopyOptionsTest {
         final Path surplus = Files.createFile(target.resolve("old.log"));
         expect(0, "still applies with --delete", replicate(0, "--exclude=[^/]*.log", "--delete"));
         assertTrue(Files.exists(surplus));
+        assertFalse(Files.exists(target.resolve("d/a.log")));
         expect(0, "matches nothing, as in rsync", replicate(0, "--exclude=[^/]*.log"));
         assertTrue(Files.exists(target.resolve("d/a.log")));
     }
