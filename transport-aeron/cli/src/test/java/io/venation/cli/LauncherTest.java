@@ -272,12 +272,12 @@ class LauncherTest {
         assertEquals(0, new ProcessBuilder("mkfifo", removed.toString()).start().waitFor());
         executable(
                 tools.resolve("rmdir"),
-                "#!/bin/sh\n" + onPath("rmdir").orElseThrow() + " \"$@\"\necho >'" + removed + "'\n");
+                "#!/bin/sh\n" + onPath("rmdir").orElseThrow() + " \"$@\"\npwd >'" + removed + "'\n");
         final String launcher = root.resolve("venation").toString();
-        final Outcome first = run(jdk, launcher, "hash");
+        final Outcome first = run(temporary.relativize(jdk), launcher, "hash");
         assertTrue(first.out().contains("\n-Xshare:auto\n"), first.out());
         assertEquals("", first.err());
-        Files.readString(removed);
+        assertEquals("/\n", Files.readString(removed), "the working directory of the background process");
         final Path cache = Path.of(home + "/.cache/venation" + root + jdk + "/build-25.0.1.aot");
         assertTrue(Files.exists(cache));
         final Outcome second = run(jdk, launcher, "hash");
