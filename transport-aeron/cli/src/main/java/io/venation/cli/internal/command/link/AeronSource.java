@@ -86,6 +86,7 @@ final class AeronSource implements MessageSource {
             } else if (awaitsSessions && arrivals.isEmpty() && System.nanoTime() - joinedNs >= 0) {
                 awaitsSessions = false;
                 reportAbsent();
+                sessions.confirmSessions();
             }
             gaps.flush();
             boolean hasWorked = false;

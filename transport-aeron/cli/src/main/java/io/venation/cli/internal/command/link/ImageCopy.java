@@ -73,10 +73,19 @@ final class ImageCopy {
         readPosition = image.joinPosition();
         takenPosition = mark.position;
         skipCount = mark.furtherCount;
-        if (readPosition > takenPosition) {
+        final boolean isNew = takenPosition + skipCount == 0;
+        if (readPosition > 0 && isNew && sessions.mayLackSessions()) {
+            gaps.possibleGap(
+                    mark.sessionId,
+                    0,
+                    journal.next(),
+                    "the bridge joined at position " + readPosition
+                            + ", and has no record of how much of this session the journal has");
+            takenPosition = readPosition;
+        } else if (readPosition > takenPosition) {
             reportGap(
                     readPosition,
-                    takenPosition + skipCount == 0
+                    isNew
                             ? "the publisher started before the bridge joined"
                             : "the publisher continued without the bridge");
         }

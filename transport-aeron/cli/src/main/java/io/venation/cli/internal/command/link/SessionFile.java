@@ -30,6 +30,8 @@ final class SessionFile implements AutoCloseable {
 
     /** So many publishers can join while the disk is full. */
     private static final int RESERVED_COUNT = 256;
+    /** The image id of a mark that stands for the sessions of lost marks. */
+    private static final long UNKNOWN_IMAGE = -1;
 
     private final Path path;
     private final long generation;
@@ -39,6 +41,7 @@ final class SessionFile implements AutoCloseable {
     private final ByteBuffer bytes =
             ByteBuffer.allocateDirect(SessionMark.LENGTH).order(ByteOrder.LITTLE_ENDIAN);
     private final boolean isNew;
+    private boolean mayLackSessions;
 
     private SessionFile(final Path directory) throws IOException {
         path = directory.resolve(NAME);
@@ -105,9 +108,31 @@ final class SessionFile implements AutoCloseable {
             gaps.possibleGap(
                     messageCount, "the journal had " + Amount.messages(writtenCount) + " before a loss of power");
         }
+        mayLackSessions = marks.stream().anyMatch(mark -> mark.imageId == UNKNOWN_IMAGE);
+        if (!mayLackSessions && (isDamaged || (isNew && messageCount > 0))) {
+            mayLackSessions = true;
+            final SessionMark unknown = allocate();
+            unknown.state = SessionMark.LOST;
+            unknown.imageId = UNKNOWN_IMAGE;
+        }
         for (final SessionMark mark : marks) {
             mark.recover(messageCount);
             store(mark);
+        }
+    }
+
+    /** Returns whether the journal can have messages of a session that has no mark. */
+    boolean mayLackSessions() {
+        return mayLackSessions;
+    }
+
+    /** Records for the next bridge that all live sessions have a mark. */
+    void confirmSessions() throws IOException {
+        for (int i = 0; i < marks.size(); i++) {
+            if (marks.get(i).imageId == UNKNOWN_IMAGE) {
+                marks.set(i, new SessionMark(i));
+                store(marks.get(i));
+            }
         }
     }
 

@@ -53,6 +53,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code link write --from-aeron}. */
 final class FromAeronTest extends StockDriverTest {
+    private static final String UNKNOWN_START = "possible gap in Aeron session 7 after position 0";
+
     private Forked bridge(final String options) throws Exception {
         return processes.serve(words("write", "--from-aeron " + options));
     }
@@ -130,8 +132,25 @@ final class FromAeronTest extends StockDriverTest {
         Files.write(journal.resolve(SessionFile.NAME), marks);
         offer(publication, "salt");
         final String errors = terminate(bridge(IPC)).err();
-        assertTrue(errors.contains("was damaged") && errors.contains("started before the bridge joined"), errors);
+        assertTrue(errors.contains("was damaged") && errors.contains(UNKNOWN_START), errors);
         assertEquals(List.of("tea", "rice", "rice", "salt"), read(journal));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReportOnlyAPossibleGapAfterALossOfTheSessions(final boolean isDeleted) throws Exception {
+        final Subscription other = aeron.addSubscription(IPC, streamId);
+        final Publication publication = aeron.addExclusivePublication(IPC + "|session-id=7", streamId);
+        offer(publication, "tea");
+        terminate(bridge(IPC));
+        Polling.until(() -> other.poll((_, _, _, _) -> {}, 1) == 1);
+        if (isDeleted) {
+            Files.delete(journal.resolve(SessionFile.NAME));
+        } else {
+            Files.write(journal.resolve(SessionFile.NAME), new byte[0]);
+            assertContains("was damaged", append(journal, "milk").err()); // repairs the file
+        }
+        assertContains(UNKNOWN_START, terminate(bridge(IPC)).err());
     }
 
     private static CommandRun append(final Path directory, final String line) {
