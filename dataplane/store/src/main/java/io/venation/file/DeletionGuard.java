@@ -41,9 +41,7 @@ final class DeletionGuard {
         try {
             final List<Long> lineage = DirectoryPlace.lineage(source);
             final Set<Long> ancestors = new LinkedHashSet<>(lineage.subList(0, Math.max(0, lineage.size() - 1)));
-            if (!options.isOneFileSystem()) {
-                addMounts(source, options.excludes(), ancestors);
-            }
+            addMounts(source, options, ancestors);
             final boolean hasOwnName = RawPath.defect(name) != null
                     || Files.exists(RawPath.resolve(source, name), LinkOption.NOFOLLOW_LINKS);
             final int count = Math.min(ancestors.size(), ANCESTOR_LIMIT);
@@ -59,24 +57,27 @@ final class DeletionGuard {
         }
     }
 
-    /** A part of the source can be a mount of a directory inside the target. */
-    private static void addMounts(final Path source, final Excludes excludes, final Set<Long> ancestors)
+    /** A part of the source can be a mount of an entry of the target. A bind mount can have the file system of the source. */
+    private static void addMounts(final Path source, final SourceOptions options, final Set<Long> ancestors)
             throws IOException {
         for (final Path mount : DirectoryPlace.mountsBelow(source)) {
             try {
-                if (!isExcluded(source, mount, excludes)) {
+                final boolean isSkipped = options.isOneFileSystem()
+                        && Files.isDirectory(mount)
+                        && !Files.getAttribute(mount, "unix:dev").equals(Files.getAttribute(source, "unix:dev"));
+                if (!isSkipped && !isExcluded(source, mount, options.excludes())) {
                     ancestors.addAll(DirectoryPlace.lineage(mount));
                 }
             } catch (final IOException _) {
-                // a file, or a directory that the copy cannot read either
+                // the copy cannot read it either
             }
         }
     }
 
-    private static boolean isExcluded(final Path source, final Path directory, final Excludes excludes) {
-        return !directory.equals(source)
-                && (excludes.excludes(RawPath.relative(source, directory), true)
-                        || isExcluded(source, directory.getParent(), excludes));
+    private static boolean isExcluded(final Path source, final Path entry, final Excludes excludes) {
+        return !entry.equals(source)
+                && (excludes.excludes(RawPath.relative(source, entry), Files.isDirectory(entry))
+                        || isExcluded(source, entry.getParent(), excludes));
     }
 
     /** A bare mount point can have an excluded entry. */

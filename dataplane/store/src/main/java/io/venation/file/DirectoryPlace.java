@@ -38,15 +38,16 @@ final class DirectoryPlace {
     }
 
     /**
-     * Returns a value for each directory from the top of the file system down to this one, also for those that its mount hides. All
+     * Returns a value for each directory from the top of the file system down to this entry, also for those that its mount hides. All
      * processes of one running kernel get the same values.
      *
      * @return an empty list if the kernel does not show the mount.
      */
     static List<Long> lineage(final Path path) throws IOException {
         final String id;
-        try (OpenDirectory directory = OpenDirectory.at(path)) {
-            id = new TargetEntry(directory, null).mountId() + " ";
+        final boolean isDirectory = Files.isDirectory(path);
+        try (OpenDirectory directory = OpenDirectory.at(isDirectory ? path : path.getParent())) {
+            id = new TargetEntry(directory, isDirectory ? null : path.getFileName()).mountId() + " ";
         }
         final String real = new String(RawPath.bytes(path.toRealPath()), StandardCharsets.ISO_8859_1);
         final List<Long> lineage = new ArrayList<>();

@@ -109,9 +109,17 @@ final class DeletionTest extends CopyFolder {
         write("vol/data/a", "src/b");
         mount("mount --bind vol/data", "src/sub");
         run(1, "or a part of it", "replicate @src @vol --delete-before");
+        run(1, "or a part of it", "replicate @src @vol --delete --one-file-system");
         assertEquals("data/a", files("vol"));
         run(0, "", "replicate @src @vol --delete --exclude=/sub --exclude=/data");
         assertEquals("b data/a", files("vol"));
+    }
+
+    @Test
+    void shouldRefuseASourceWithAFileThatIsMountedFromTheTarget() throws Exception {
+        write("vol/a", "src/b");
+        mount("mount --bind vol/a", "src/b");
+        run(1, "or a part of it", "replicate @src @vol --delete");
     }
 
     @Test
