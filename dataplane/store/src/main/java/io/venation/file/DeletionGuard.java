@@ -26,6 +26,8 @@ final class DeletionGuard {
     private static final int ANCESTOR_LIMIT = 500;
     private static final int IS_EMPTY = 1;
     private static final int HAS_OWN_NAME = 2;
+    /** Replaces the file system of an unusable index, until a run has a source with entries or deletes. */
+    private static final long UNKNOWN = 1;
 
     // Notes in the index. No entry of a copy has such a path.
     private static final byte[] FILE_SYSTEM =
@@ -39,9 +41,7 @@ final class DeletionGuard {
         try {
             final List<Long> lineage = DirectoryPlace.lineage(source);
             final Set<Long> ancestors = new LinkedHashSet<>(lineage.subList(0, Math.max(0, lineage.size() - 1)));
-            if (!options.isOneFileSystem()) {
-                addMounts(source, options.excludes(), ancestors);
-            }
+            addMounts(source, options, ancestors);
             final boolean hasOwnName = RawPath.defect(name) != null
                     || Files.exists(RawPath.resolve(source, name), LinkOption.NOFOLLOW_LINKS);
             final int count = Math.min(ancestors.size(), ANCESTOR_LIMIT);
@@ -57,24 +57,27 @@ final class DeletionGuard {
         }
     }
 
-    /** A part of the source can be a mount of a directory inside the target. */
-    private static void addMounts(final Path source, final Excludes excludes, final Set<Long> ancestors)
+    /** A part of the source can be a mount of an entry of the target. A bind mount can have the file system of the source. */
+    private static void addMounts(final Path source, final SourceOptions options, final Set<Long> ancestors)
             throws IOException {
         for (final Path mount : DirectoryPlace.mountsBelow(source)) {
             try {
-                if (!isExcluded(source, mount, excludes)) {
+                final boolean isSkipped = options.isOneFileSystem()
+                        && Files.isDirectory(mount)
+                        && !Files.getAttribute(mount, "unix:dev").equals(Files.getAttribute(source, "unix:dev"));
+                if (!isSkipped && !isExcluded(source, mount, options.excludes())) {
                     ancestors.addAll(DirectoryPlace.lineage(mount));
                 }
             } catch (final IOException _) {
-                // a file, or a directory that the copy cannot read either
+                // the copy cannot read it either
             }
         }
     }
 
-    private static boolean isExcluded(final Path source, final Path directory, final Excludes excludes) {
-        return !directory.equals(source)
-                && (excludes.excludes(RawPath.relative(source, directory), true)
-                        || isExcluded(source, directory.getParent(), excludes));
+    private static boolean isExcluded(final Path source, final Path entry, final Excludes excludes) {
+        return !entry.equals(source)
+                && (excludes.excludes(RawPath.relative(source, entry), Files.isDirectory(entry))
+                        || isExcluded(source, entry.getParent(), excludes));
     }
 
     /** A bare mount point can have an excluded entry. */
@@ -96,7 +99,11 @@ final class DeletionGuard {
      * @throws FileTreeException if the deletion is refused.
      */
     static void check(final TargetOptions options, final Path copy, final TargetIndex index) throws IOException {
-        final long lastFileSystem = index == null ? 0 : index.retain(FILE_SYSTEM);
+        final boolean isUnusable = index != null && index.isUnusable();
+        if (isUnusable) {
+            index.note(FILE_SYSTEM, UNKNOWN);
+        }
+        final long lastFileSystem = isUnusable ? UNKNOWN : index == null ? 0 : index.retain(FILE_SYSTEM);
         final boolean hadOwnName = index != null && index.retain(OWN_NAME) != 0;
         if (options.description.length < ANCESTORS_OFFSET) {
             return;
@@ -113,7 +120,9 @@ final class DeletionGuard {
             if (isEmpty && lastFileSystem != 0 && lastFileSystem != fileSystem) {
                 throw refusal(
                         copy,
-                        "would be emptied, but SOURCE is empty and on another file system than in the last run: mount it");
+                        lastFileSystem == UNKNOWN
+                                ? "would be emptied, but SOURCE is empty, and the index that identifies its file system was damaged or unreadable: mount SOURCE"
+                                : "would be emptied, but SOURCE is empty and on another file system than in the last run: mount it");
             }
             final byte[] name = options.sourceName;
             if (RawPath.defect(name) == null
