@@ -3,6 +3,9 @@ package io.venation.aeron;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
+import io.venation.aeron.internal.stream.FrameRun;
+import io.venation.aeron.internal.stream.KernelTask;
+import io.venation.aeron.internal.stream.KernelWorkers;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Suite;
@@ -34,7 +37,7 @@ public final class KernelWorkersStress {
         final int[] output = new int[1_024];
 
         @Override
-        void call() {
+        protected void call() {
             output[0] = input;
             if (fails) {
                 throw new IllegalStateException("planted");

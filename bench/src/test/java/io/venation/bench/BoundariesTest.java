@@ -21,8 +21,11 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -269,6 +272,40 @@ final class BoundariesTest {
         }
         assertEquals(new TreeSet<>(PACKAGES), found);
         assertEquals(new TreeSet<>(), wrong);
+    }
+
+    @Test
+    void shouldKeepEachCycleOfClassesInsideOnePart() throws Exception {
+        final Pattern part = Pattern.compile("io/venation/(aeron|file)/([a-z]+/)*[A-Z]\\w*");
+        final Map<String, Set<String>> uses = new TreeMap<>();
+        for (final Class<?> anchor : List.of(LatticeFrame.class, LatticePlane.class)) {
+            for (final ClassModel model : classes(anchor)) {
+                final Matcher own = part.matcher(model.thisClass().asInternalName());
+                if (own.lookingAt()) {
+                    final Set<String> used = uses.computeIfAbsent(own.group(), _ -> new TreeSet<>());
+                    for (final var entry : model.constantPool()) {
+                        if (entry instanceof Utf8Entry text) {
+                            part.matcher(text.stringValue()).results().forEach(name -> used.add(name.group()));
+                        }
+                    }
+                }
+            }
+        }
+        assertTrue(uses.get("io/venation/aeron/EmbeddedDriver")
+                .contains("io/venation/aeron/internal/driver/RunningDriver"));
+        final TreeSet<String> wrong = new TreeSet<>();
+        uses.forEach((user, names) -> names.stream()
+                .filter(used -> !Path.of(used).getParent().equals(Path.of(user).getParent()))
+                .filter(used -> reaches(uses, used, user, new HashSet<>()))
+                .forEach(used -> wrong.add(user + " uses " + used)));
+        assertEquals(new TreeSet<>(), wrong);
+    }
+
+    private static boolean reaches(
+            final Map<String, Set<String>> uses, final String from, final String to, final Set<String> seen) {
+        return from.equals(to)
+                || (seen.add(from)
+                        && uses.getOrDefault(from, Set.of()).stream().anyMatch(next -> reaches(uses, next, to, seen)));
     }
 
     @Test

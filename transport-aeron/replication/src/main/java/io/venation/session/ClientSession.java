@@ -4,7 +4,7 @@ import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
 import io.venation.aeron.ChannelKeys;
-import io.venation.aeron.internal.NetworkPaths;
+import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.codec.session.CloseEncoder;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;

@@ -1,7 +1,7 @@
 package io.venation.session;
 
 import io.aeron.Aeron;
-import io.venation.aeron.internal.NetworkPath;
+import io.venation.aeron.internal.path.NetworkPath;
 import io.venation.codec.session.FailureCode;
 import io.venation.security.ConnectionHandler;
 import io.venation.security.ConnectionKeys;

@@ -3,7 +3,7 @@ package io.venation.session;
 import io.aeron.Image;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
-import io.venation.aeron.internal.NetworkPaths;
+import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramPeer;
 import io.venation.security.EarlySocket;

@@ -2,10 +2,10 @@ package io.venation.session;
 
 import io.aeron.Subscription;
 import io.venation.aeron.ChannelKeys;
-import io.venation.aeron.internal.NetworkPath;
-import io.venation.aeron.internal.NetworkPaths;
-import io.venation.aeron.internal.PathState;
-import io.venation.aeron.internal.UdpState;
+import io.venation.aeron.internal.path.NetworkPath;
+import io.venation.aeron.internal.path.NetworkPaths;
+import io.venation.aeron.internal.path.PathState;
+import io.venation.aeron.internal.path.UdpState;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;

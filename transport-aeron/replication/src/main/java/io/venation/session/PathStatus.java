@@ -1,7 +1,7 @@
 package io.venation.session;
 
-import io.venation.aeron.internal.NetworkPath;
-import io.venation.aeron.internal.PathState;
+import io.venation.aeron.internal.path.NetworkPath;
+import io.venation.aeron.internal.path.PathState;
 import java.util.Locale;
 
 /**

@@ -1,8 +1,8 @@
 package io.venation.session;
 
 import io.aeron.Subscription;
-import io.venation.aeron.internal.NetworkPath;
-import io.venation.aeron.internal.NetworkPaths;
+import io.venation.aeron.internal.path.NetworkPath;
+import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.security.TrustedNode;
 import java.util.ArrayList;
 import java.util.List;

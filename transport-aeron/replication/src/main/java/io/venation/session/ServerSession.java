@@ -3,7 +3,7 @@ package io.venation.session;
 import io.aeron.Image;
 import io.venation.aeron.ChannelProfile;
 import io.venation.aeron.EmbeddedDriver;
-import io.venation.aeron.internal.NetworkPaths;
+import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.codec.session.OpenReplyEncoder;

@@ -3,7 +3,7 @@ package io.venation.session;
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.venation.aeron.ChannelKeys;
-import io.venation.aeron.internal.NetworkPath;
+import io.venation.aeron.internal.path.NetworkPath;
 import io.venation.codec.session.CloseDecoder;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.FailureDecoder;

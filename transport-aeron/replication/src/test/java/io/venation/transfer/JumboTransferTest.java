@@ -9,7 +9,7 @@ import io.venation.aeron.FreePort;
 import io.venation.aeron.LineOptions;
 import io.venation.aeron.NatGateway;
 import io.venation.aeron.VerifyPool;
-import io.venation.aeron.internal.NetworkPaths;
+import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.hashing.Kernels;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;

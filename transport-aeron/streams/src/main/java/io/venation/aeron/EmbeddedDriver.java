@@ -5,20 +5,24 @@ import io.aeron.AeronCounters;
 import io.aeron.Image;
 import io.aeron.Publication;
 import io.aeron.driver.ThreadingMode;
+import io.venation.aeron.internal.AeronClients;
 import io.venation.aeron.internal.AeronLibrary;
 import io.venation.aeron.internal.ClientGates;
+import io.venation.aeron.internal.congestion.LineFigures;
+import io.venation.aeron.internal.driver.DriverSettings;
+import io.venation.aeron.internal.driver.RunningDriver;
+import io.venation.aeron.internal.encryption.StreamGates;
+import io.venation.aeron.internal.idle.DriverIdleStrategy;
 import io.venation.frame.JvmFlags;
-import io.venation.frame.PrintableText;
 import io.venation.internal.CallGate;
 import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramPeer;
 import io.venation.tuning.Profile;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.IdleStrategy;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a media driver in this process, with a private directory (0700) and one client. {@link #close()} removes all of
@@ -36,21 +40,25 @@ import org.slf4j.LoggerFactory;
  * {@link IllegalStateException} if the version of Aeron does not fit.
  */
 public final class EmbeddedDriver implements AutoCloseable {
-    private static final Logger LOGGER = LoggerFactory.getLogger(EmbeddedDriver.class);
-
     /** A peer on this machine is gone if it is silent for so long. */
     public static final long LOCAL_SILENCE_NS = TimeUnit.SECONDS.toNanos(5);
     /** A peer on another machine can be silent for so long, because the line is cut. */
     public static final long LINE_SILENCE_NS = TimeUnit.SECONDS.toNanos(60);
 
     private final RunningDriver driver;
+    private final WorkSignal signal = new WorkSignal(WorkSignal.LONGEST_SLEEP_MS);
 
     /** A plane stays inside until it is released. */
     final CallGate gate;
 
-    private EmbeddedDriver(final RunningDriver driver) {
-        this.driver = driver;
-        gate = ClientGates.open(driver.aeron, driver::close);
+    private EmbeddedDriver(final DriverSettings settings) throws IOException {
+        try {
+            driver = new RunningDriver(settings, signal.newDriverStrategy());
+        } catch (final IOException | RuntimeException | Error e) {
+            signal.close();
+            throw e;
+        }
+        gate = ClientGates.open(driver.aeron, () -> CloseHelper.quietCloseAll(driver, signal));
     }
 
     /**
@@ -149,7 +157,7 @@ public final class EmbeddedDriver implements AutoCloseable {
 
     static EmbeddedDriver launch(final DriverSettings settings) throws IOException {
         JvmFlags.require();
-        return new EmbeddedDriver(new RunningDriver(settings));
+        return new EmbeddedDriver(settings);
     }
 
     /**
@@ -158,10 +166,7 @@ public final class EmbeddedDriver implements AutoCloseable {
      * @param error the error.
      */
     public static void logError(final Throwable error) {
-        LOGGER.warn("{}", PrintableText.of(error.toString()));
-        if (LOGGER.isInfoEnabled()) {
-            LOGGER.info("{}", PrintableText.stackTrace(error));
-        }
+        AeronClients.logError(error);
     }
 
     /**
@@ -194,7 +199,7 @@ public final class EmbeddedDriver implements AutoCloseable {
 
     /** Returns the signal that wakes the driver of a node, and all threads that use its idle strategy. */
     public WorkSignal signal() {
-        return driver.signal;
+        return signal;
     }
 
     /**
@@ -204,7 +209,8 @@ public final class EmbeddedDriver implements AutoCloseable {
      * @return the status, which changes; null if the stream has ended.
      */
     public LineStatus lineStatus(final Publication publication) {
-        return driver.pacing.status(publication.streamId(), publication.sessionId());
+        final LineFigures figures = driver.pacing.status(publication.streamId(), publication.sessionId());
+        return figures == null ? null : new LineStatus(figures);
     }
 
     /**

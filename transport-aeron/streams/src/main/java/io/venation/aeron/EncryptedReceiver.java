@@ -1,5 +1,9 @@
 package io.venation.aeron;
 
+import io.venation.aeron.internal.AeronClients;
+import io.venation.aeron.internal.connection.InboundSessions;
+import io.venation.aeron.internal.connection.StreamConnection;
+import io.venation.aeron.internal.connection.StreamNotice;
 import io.venation.frame.PrintableText;
 import io.venation.message.MessageLossHandler;
 import io.venation.security.CipherWarmUp;
@@ -43,7 +47,8 @@ public final class EncryptedReceiver implements AutoCloseable {
         datagramKeys = plane.keys();
         errors = plane.context().errorHandler();
         channel = ChannelKeys.receive(address.channel());
-        sessions = new InboundSessions(plane, keys);
+        sessions = new InboundSessions(
+                plane.client, plane.driver().gates(), keys, LatticePlane.threadErrors(plane.context()));
         listener = SecureListener.open(address.resolve(), keys, _ -> accept(), SystemNanoClock.INSTANCE);
     }
 
@@ -206,7 +211,7 @@ public final class EncryptedReceiver implements AutoCloseable {
         }
 
         @Override
-        void onNotice(final StreamNotice notice) throws IOException {
+        protected void onNotice(final StreamNotice notice) throws IOException {
             if (dismissal == null) {
                 trySend(sessions.answer(peer, notice));
             } else {

@@ -2,6 +2,9 @@ package io.venation.aeron;
 
 import io.aeron.ExclusivePublication;
 import io.aeron.logbuffer.LogBufferDescriptor;
+import io.venation.aeron.internal.AeronClients;
+import io.venation.aeron.internal.connection.StreamConnection;
+import io.venation.aeron.internal.connection.StreamNotice;
 import io.venation.frame.PrintableText;
 import io.venation.security.CipherWarmUp;
 import io.venation.security.DatagramKeys;
@@ -315,7 +318,7 @@ public final class EncryptedSender implements AutoCloseable {
         }
 
         @Override
-        void onNotice(final StreamNotice notice) {
+        protected void onNotice(final StreamNotice notice) {
             final Outbound stream = streams.get(notice.sessionId());
             if (notice.type() == StreamNotice.CLOSED) {
                 end = address + " " + notice.reason();

@@ -7,6 +7,9 @@ import io.aeron.logbuffer.ControlledFragmentHandler.Action;
 import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.logbuffer.Header;
+import io.venation.aeron.internal.stream.AheadVerifier;
+import io.venation.aeron.internal.stream.FrameAssembler;
+import io.venation.aeron.internal.stream.FrameRun;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.internal.DirectMemory;
 import io.venation.receipt.ReceiptFlyweight;
@@ -160,7 +163,7 @@ public final class FrameImage {
         run = inlineRun;
         ahead = pool == null || assembler != null || mode != VerifyMode.EAGER
                 ? null
-                : new AheadVerifier(image, verifiers, pool);
+                : new AheadVerifier(image, verifiers, pool.workers);
     }
 
     /**
@@ -643,7 +646,7 @@ public final class FrameImage {
             return;
         }
         run.index = 0;
-        run.count = assembler.assemble(image, isJoining() ? 1 : Math.min(FrameBatch.LIMIT, handledLimit));
+        run.count = assembler.assemble(image, isJoining() ? 1 : Math.min(FrameAssembler.LIMIT, handledLimit));
         if (run.count > 0) {
             verify(assembler.buffer(), 0, run.count, 0);
         }

@@ -2,6 +2,9 @@ package io.venation.aeron;
 
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
+import io.venation.aeron.internal.stream.ChannelPolicy;
+import io.venation.aeron.internal.stream.PlaneClient;
+import io.venation.aeron.internal.stream.StreamCalls;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
 import io.venation.frame.OwnerThread;

@@ -2,6 +2,9 @@ package io.venation.aeron;
 
 import io.aeron.Image;
 import io.aeron.Subscription;
+import io.venation.aeron.internal.stream.ChannelPolicy;
+import io.venation.aeron.internal.stream.PlaneClient;
+import io.venation.aeron.internal.stream.StreamCalls;
 import io.venation.frame.OwnerThread;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -8,8 +8,14 @@ import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.exceptions.AeronException;
+import io.venation.aeron.internal.AeronClients;
 import io.venation.aeron.internal.AeronLibrary;
 import io.venation.aeron.internal.ClientGates;
+import io.venation.aeron.internal.driver.DriverSettings;
+import io.venation.aeron.internal.stream.ChannelPolicy;
+import io.venation.aeron.internal.stream.MessageTotals;
+import io.venation.aeron.internal.stream.PlaneClient;
+import io.venation.aeron.internal.stream.SharedEndpoints;
 import io.venation.frame.JvmFlags;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.Kernels;
@@ -65,7 +71,7 @@ public final class LatticePlane implements AutoCloseable {
         this.context = context;
         this.driver = driver;
         this.aeron = aeron;
-        sending = new SendingThread("venation-messages", AeronClients.forThreads(context), context.usesInvoker());
+        sending = new SendingThread("venation-messages", threadErrors(context), context.usesInvoker());
         sending.reportClaims(
                 context.claimDeadlineNs() > 0 ? context.claimDeadlineNs() : MessageSender.CLAIM_PATIENCE_NS);
         policy = new ChannelPolicy(context.isOpen());
@@ -104,7 +110,7 @@ public final class LatticePlane implements AutoCloseable {
         }
         AeronLibrary.requireForDriver();
         final PlaneContext concluded = context.conclude().clone();
-        final EmbeddedDriver driver = EmbeddedDriver.launch(DriverSettings.of(concluded));
+        final EmbeddedDriver driver = EmbeddedDriver.launch(driverSettings(concluded));
         return open(concluded, driver, driver.aeron(), driver);
     }
 
@@ -129,7 +135,7 @@ public final class LatticePlane implements AutoCloseable {
             return new LatticePlane(concluded, null, context.aeron());
         }
         final Aeron.Context aeronContext =
-                AeronClients.context(AeronClients.forThreads(context)).useConductorAgentInvoker(context.usesInvoker());
+                AeronClients.context(threadErrors(context)).useConductorAgentInvoker(context.usesInvoker());
         if (context.aeronDirectoryName() != null) {
             aeronContext.aeronDirectoryName(context.aeronDirectoryName());
         }
@@ -162,6 +168,23 @@ public final class LatticePlane implements AutoCloseable {
         } finally {
             client.gate.leave();
         }
+    }
+
+    private static DriverSettings driverSettings(final PlaneContext plane) {
+        return new DriverSettings(
+                plane.threadingMode(),
+                plane.profile().idle(),
+                threadErrors(plane),
+                plane.receiveLimits(),
+                plane.lineOptions(),
+                EmbeddedDriver.LOCAL_SILENCE_NS,
+                new DatagramKeys(),
+                null,
+                new DriverSettings.Plane(plane.sharesDriver(), plane.aeronDirectoryName()));
+    }
+
+    static ErrorHandler threadErrors(final PlaneContext plane) {
+        return AeronClients.forThreads(plane.errorHandler(), plane.usesInvoker());
     }
 
     private boolean ownsClient() {
@@ -346,7 +369,7 @@ public final class LatticePlane implements AutoCloseable {
     }
 
     /**
-     * Returns whether received frames can change after their verification. Without {@link ReceiveGuard}, a driver lets
+     * Returns whether received frames can change after their verification. Without {@code ReceiveGuard}, a driver lets
      * a hostile sender write into received frames.
      */
     private boolean isChangeable(final Image image) {

@@ -1,5 +1,6 @@
 package io.venation.aeron;
 
+import io.venation.aeron.internal.DriverLimits;
 import org.agrona.SystemUtil;
 
 /**
@@ -25,8 +26,6 @@ public record LineOptions(long bytesPerSecond, int parity) {
     /** The parity of a stream that chooses its strength from the measured loss. Its property is {@code auto}. */
     public static final int PARITY_AUTO = Integer.MAX_VALUE;
 
-    static final int PARITY_LIMIT = 64;
-
     private static final long RATE_MINIMUM = 1_000;
 
     /**
@@ -39,9 +38,9 @@ public record LineOptions(long bytesPerSecond, int parity) {
             throw new IllegalArgumentException(
                     RATE_PROPERTY + "=" + bytesPerSecond + ": must be at least " + RATE_MINIMUM + " bytes per second");
         }
-        if (parity < 0 || (parity > PARITY_LIMIT && parity != PARITY_AUTO)) {
+        if (parity < 0 || (parity > DriverLimits.PARITY_LIMIT && parity != PARITY_AUTO)) {
             throw new IllegalArgumentException(
-                    PARITY_PROPERTY + "=" + parity + ": must be from 0 to " + PARITY_LIMIT + ", or auto");
+                    PARITY_PROPERTY + "=" + parity + ": must be from 0 to " + DriverLimits.PARITY_LIMIT + ", or auto");
         }
     }
 

@@ -1,13 +1,14 @@
 package io.venation.aeron;
 
+import io.venation.aeron.internal.congestion.LineFigures;
+
 /** Measurements of the line that a stream uses. The driver's sender writes them, and any thread can read them. */
 public final class LineStatus {
-    private volatile long sentBytes;
-    private volatile long roundTripNs;
-    private volatile long bytesPerSecond;
-    private volatile long lossPpm;
+    private final LineFigures figures;
 
-    LineStatus() {}
+    LineStatus(final LineFigures figures) {
+        this.figures = figures;
+    }
 
     /**
      * Returns how much the stream has sent on the line.
@@ -15,7 +16,7 @@ public final class LineStatus {
      * @return bytes of whole packets, with repairs and parity, up to the last report of the receiver.
      */
     public long sentBytes() {
-        return sentBytes;
+        return figures.sentBytes;
     }
 
     /**
@@ -24,7 +25,7 @@ public final class LineStatus {
      * @return nanoseconds, 0 if the stream is not measured, for example on loopback.
      */
     public long roundTripNs() {
-        return roundTripNs;
+        return figures.roundTripNs;
     }
 
     /**
@@ -33,7 +34,7 @@ public final class LineStatus {
      * @return bytes per second.
      */
     public long bytesPerSecond() {
-        return bytesPerSecond;
+        return figures.bytesPerSecond;
     }
 
     /**
@@ -42,13 +43,6 @@ public final class LineStatus {
      * @return bytes in a million, since the start of the stream.
      */
     public long lossPpm() {
-        return lossPpm;
-    }
-
-    void update(final long totalBytes, final long measuredNs, final long rate, final long repairedPpm) {
-        sentBytes = totalBytes;
-        roundTripNs = measuredNs;
-        bytesPerSecond = rate;
-        lossPpm = repairedPpm;
+        return figures.lossPpm;
     }
 }

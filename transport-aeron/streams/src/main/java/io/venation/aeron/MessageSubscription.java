@@ -2,6 +2,8 @@ package io.venation.aeron;
 
 import io.aeron.Subscription;
 import io.aeron.logbuffer.ControlledFragmentHandler.Action;
+import io.venation.aeron.internal.stream.MessageTotals;
+import io.venation.aeron.internal.stream.StreamCounters;
 import io.venation.message.ControlledMessageHandler;
 import io.venation.message.MessageHandler;
 import io.venation.message.MessageLimits;

@@ -1,6 +1,7 @@
 package io.venation.aeron;
 
 import io.aeron.Aeron;
+import io.venation.aeron.internal.stream.StreamCounters;
 import io.venation.metrics.Metric;
 import io.venation.metrics.Samples;
 import java.util.Map;

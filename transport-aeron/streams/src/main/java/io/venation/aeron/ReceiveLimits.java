@@ -1,6 +1,7 @@
 package io.venation.aeron;
 
 import io.aeron.logbuffer.LogBufferDescriptor;
+import io.venation.aeron.internal.DriverLimits;
 import org.agrona.BitUtil;
 import org.agrona.SystemUtil;
 
@@ -20,7 +21,6 @@ public record ReceiveLimits(int termLength, long memoryBytes) {
 
     private static final int TERM_LENGTH_DEFAULT = 64 * 1024 * 1024;
     private static final long MEMORY_DEFAULT = 4L * 1024 * 1024 * 1024;
-    private static final long MEMORY_MINIMUM = 1024 * 1024;
 
     /**
      * Checks the limits.
@@ -35,9 +35,9 @@ public record ReceiveLimits(int termLength, long memoryBytes) {
                     + ": must be a power of two from " + LogBufferDescriptor.TERM_MIN_LENGTH + " to "
                     + LogBufferDescriptor.TERM_MAX_LENGTH);
         }
-        if (memoryBytes < MEMORY_MINIMUM) {
+        if (memoryBytes < DriverLimits.MEMORY_MINIMUM) {
             throw new IllegalArgumentException(
-                    MEMORY_PROPERTY + "=" + memoryBytes + ": must be at least " + MEMORY_MINIMUM);
+                    MEMORY_PROPERTY + "=" + memoryBytes + ": must be at least " + DriverLimits.MEMORY_MINIMUM);
         }
     }
 
@@ -51,15 +51,5 @@ public record ReceiveLimits(int termLength, long memoryBytes) {
         return new ReceiveLimits(
                 SystemUtil.getSizeAsInt(TERM_LENGTH_PROPERTY, TERM_LENGTH_DEFAULT),
                 SystemUtil.getSizeAsLong(MEMORY_PROPERTY, MEMORY_DEFAULT));
-    }
-
-    /**
-     * Reduces the memory limit to half of the free memory, if the limit is higher.
-     *
-     * @param freeBytes of the file system that contains the term buffers.
-     * @return limits that fit this machine.
-     */
-    ReceiveLimits within(final long freeBytes) {
-        return new ReceiveLimits(termLength, Math.max(MEMORY_MINIMUM, Math.min(memoryBytes, freeBytes / 2)));
     }
 }

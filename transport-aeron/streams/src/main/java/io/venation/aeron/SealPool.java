@@ -1,5 +1,7 @@
 package io.venation.aeron;
 
+import io.venation.aeron.internal.stream.KernelTask;
+import io.venation.aeron.internal.stream.KernelWorkers;
 import io.venation.seal.FrameSealer;
 import java.util.Arrays;
 import java.util.function.Supplier;
@@ -36,7 +38,7 @@ final class SealPool implements AutoCloseable {
         }
 
         @Override
-        void call() {
+        protected void call() {
             batch.seal(sealer, firstSequence);
         }
     }

@@ -1,14 +1,16 @@
 package io.venation.aeron;
 
+import io.venation.aeron.internal.stream.KernelWorkers;
+
 /**
  * Verifies runs of frames in the term on worker threads, ahead of the polling thread. Each worker gets runs in turn,
  * through a one-to-one queue. The polling thread collects the runs in stream order. Only then does it move the stream
  * position, so the sender cannot overwrite frames that a worker reads.
  *
- * <p>Call {@link #submit} only on one polling thread. Allocates nothing after construction.
+ * <p>Only one thread may poll with a pool. Allocates nothing after construction.
  */
 public final class VerifyPool implements AutoCloseable {
-    private final KernelWorkers workers;
+    final KernelWorkers workers;
 
     /**
      * Starts the workers.
@@ -18,11 +20,6 @@ public final class VerifyPool implements AutoCloseable {
      */
     public VerifyPool(final int workerCount) {
         workers = new KernelWorkers("venation-verify", workerCount);
-    }
-
-    /** Passes a run to the next worker. If that worker's queue is full, the caller verifies the run itself. */
-    void submit(final FrameRun run) {
-        workers.submit(run);
     }
 
     /** Stops the workers after they have verified all runs. */

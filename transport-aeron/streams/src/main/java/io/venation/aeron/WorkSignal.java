@@ -1,6 +1,6 @@
 package io.venation.aeron;
 
-import io.aeron.driver.MediaDriver;
+import io.venation.aeron.internal.idle.NodeSleep;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.DatagramChannel;
@@ -119,12 +119,22 @@ public final class WorkSignal implements AutoCloseable {
     }
 
     /** Waits on behalf of the media driver, also for its sockets. */
-    private final class DriverStrategy extends SignalStrategy {
+    private final class DriverStrategy extends SignalStrategy implements NodeSleep {
         DriverStrategy() {
             super(BURST_LIMIT);
         }
 
-        private void watch(final DatagramChannel socket) {
+        @Override
+        public void releaseClosed() {
+            try {
+                sockets.selectNow(ready -> {});
+            } catch (final IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public void watch(final DatagramChannel socket) {
             try {
                 socket.register(sockets, SelectionKey.OP_READ);
             } catch (final IOException e) {
@@ -210,24 +220,8 @@ public final class WorkSignal implements AutoCloseable {
     }
 
     /** Creates the idle strategy of the media driver. */
-    IdleStrategy newDriverStrategy() {
+    NodeSleep newDriverStrategy() {
         return new DriverStrategy();
-    }
-
-    /** Wakes the driver when a datagram arrives, if it uses a strategy of this class. The driver's thread calls this method. */
-    static void watch(final DatagramChannel socket, final MediaDriver.Context context) {
-        if (context.sharedIdleStrategy() instanceof final DriverStrategy driver) {
-            driver.watch(socket);
-        }
-    }
-
-    /** Releases the ports of closed sockets. Otherwise this happens when the driver sleeps. The driver's thread calls this method. */
-    void releaseClosed() {
-        try {
-            sockets.selectNow(ready -> {});
-        } catch (final IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** Creates the idle strategy of a thread that exchanges messages with the driver, or with other such threads. */

@@ -18,6 +18,7 @@ import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
+import io.venation.aeron.internal.driver.DriverSettings;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.security.DatagramCipher;
 import io.venation.security.DatagramKeys;

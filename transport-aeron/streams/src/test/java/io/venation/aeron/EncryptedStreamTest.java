@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.SmallProfile;
+import io.venation.aeron.internal.connection.InboundSessions;
+import io.venation.aeron.internal.connection.StreamNotice;
 import io.venation.metrics.Metric;
 import io.venation.security.DatagramPeer;
 import io.venation.security.KeyDirectory;
@@ -182,7 +184,8 @@ final class EncryptedStreamTest {
     void shouldEndASessionOfAnEarlierProcessAndRejectInvalidNotices() throws IOException {
         final byte[] query = new StreamNotice(StreamNotice.QUERY, 10, 7, StreamNotice.NO_IMAGE, "").encode();
         final UnsafeBuffer message = new UnsafeBuffer(query);
-        final InboundSessions restarted = new InboundSessions(receiving, siteB);
+        final InboundSessions restarted =
+                new InboundSessions(receiving.client, receiving.driver().gates(), siteB, _ -> {});
         final DatagramPeer peer = receiving.keys().add(false);
         final StreamNotice answer = restarted.answer(peer, StreamNotice.decode(message, query.length));
         assertEquals(StreamNotice.ENDED, answer.type());

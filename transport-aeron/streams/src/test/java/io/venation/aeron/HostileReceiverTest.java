@@ -8,6 +8,7 @@ import io.aeron.driver.ThreadingMode;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import io.venation.aeron.internal.congestion.LineReport;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -8,6 +8,8 @@ import io.aeron.ChannelUri;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
+import io.venation.aeron.internal.congestion.LineReport;
+import io.venation.aeron.internal.repair.ParityLayout;
 import io.venation.receipt.ReceiptFlyweight;
 import io.venation.seal.RejectReason;
 import io.venation.transfer.Turns;

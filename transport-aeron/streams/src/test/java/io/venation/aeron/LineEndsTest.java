@@ -14,6 +14,8 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import io.venation.aeron.internal.congestion.LineRate;
+import io.venation.aeron.internal.congestion.LineReport;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.net.InetSocketAddress;

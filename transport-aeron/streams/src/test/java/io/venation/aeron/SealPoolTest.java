@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.Publication;
+import io.venation.aeron.internal.stream.ChannelPolicy;
+import io.venation.aeron.internal.stream.PlaneClient;
 import io.venation.frame.C768Schedule;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.aeron.driver.MediaDriver;
+import io.venation.aeron.internal.idle.NodeSleep;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -86,12 +86,12 @@ final class WorkSignalTest {
 
     @Test
     void shouldWakeDriverWhenDatagramArrives() throws IOException, InterruptedException {
-        final IdleStrategy idleStrategy = signal.newDriverStrategy();
+        final NodeSleep idleStrategy = signal.newDriverStrategy();
         try (DatagramChannel socket = DatagramChannel.open();
                 DatagramChannel sender = DatagramChannel.open()) {
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             socket.configureBlocking(false);
-            WorkSignal.watch(socket, new MediaDriver.Context().sharedIdleStrategy(idleStrategy));
+            idleStrategy.watch(socket);
             final Thread driver = sleepIn(idleStrategy);
 
             sender.send(ByteBuffer.allocate(1), socket.getLocalAddress());
@@ -138,11 +138,12 @@ final class WorkSignalTest {
         final DatagramChannel socket = DatagramChannel.open();
         socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         socket.configureBlocking(false);
-        WorkSignal.watch(socket, new MediaDriver.Context().sharedIdleStrategy(signal.newDriverStrategy()));
+        final NodeSleep sleep = signal.newDriverStrategy();
+        sleep.watch(socket);
         final SocketAddress address = socket.getLocalAddress();
         socket.close();
 
-        signal.releaseClosed();
+        sleep.releaseClosed();
 
         try (DatagramChannel next = DatagramChannel.open()) {
             next.bind(address);

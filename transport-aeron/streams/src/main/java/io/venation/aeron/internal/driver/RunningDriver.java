@@ -1,0 +1,204 @@
+package io.venation.aeron.internal.driver;
+
+import io.aeron.Aeron;
+import io.aeron.driver.Configuration;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
+import io.aeron.exceptions.StorageSpaceException;
+import io.venation.aeron.ChannelNodes;
+import io.venation.aeron.internal.AeronClients;
+import io.venation.aeron.internal.idle.DriverIdleStrategy;
+import io.venation.aeron.internal.idle.LineLoad;
+import io.venation.aeron.internal.idle.NodeSleep;
+import io.venation.aeron.internal.idle.SocketWait;
+import io.venation.aeron.internal.idle.WorkingIdleStrategy;
+import io.venation.aeron.internal.path.NetworkPaths;
+import io.venation.aeron.internal.receive.ReceiveGuard;
+import io.venation.aeron.internal.receive.ReceiveMemory;
+import io.venation.aeron.internal.send.SendPacing;
+import io.venation.nativehash.ProcessDirectory;
+import io.venation.tuning.HostFacts.SharedMemory;
+import io.venation.tuning.Profile;
+import io.venation.tuning.SocketBuffers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
+import org.agrona.SystemUtil;
+import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.SystemNanoClock;
+
+/**
+ * Assembles and owns the parts of an {@code EmbeddedDriver}. This class links only against one version of Aeron, so the caller checks
+ * the version before it loads the class.
+ */
+public final class RunningDriver implements AutoCloseable {
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+    /** For threads that only open and close the streams of a node. */
+    private static final long NODE_SLEEP_MS = 5;
+    /** Between nodes on one machine. It is an eighth of their shortest term, which is Aeron's limit. */
+    private static final int LOOPBACK_MTU = 8_192;
+
+    public final DriverSettings settings;
+    public final Aeron aeron;
+    public final SendPacing pacing;
+    public final ReceiveGuard guard;
+    public final LineLoad load;
+
+    /** In the order of closing. */
+    private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+
+    private final SocketWait wait;
+    private final NodeSleep nodeSleep;
+    private final NetworkPaths paths;
+    private final Path directory;
+    private final NanoClock nanoClock;
+    private final EpochClock epochClock;
+
+    public RunningDriver(final DriverSettings settings, final NodeSleep nodeSleep) throws IOException {
+        this.settings = settings;
+        this.nodeSleep = nodeSleep;
+        final NamedDirectory named = settings.plane() == null ? null : NamedDirectory.of(settings.plane());
+        final ProcessDirectory unnamed = named == null ? DriverDirectories.OF_PROCESS.create(SHARED_MEMORY) : null;
+        directory = named == null
+                ? own(unnamed).path().resolve("aeron")
+                : own(named).path();
+        // The clients of other processes compare the driver's heartbeat with the system's time.
+        final ProcessClock clock = new ProcessClock(SystemNanoClock.INSTANCE, SystemEpochClock.INSTANCE);
+        nanoClock = named == null ? clock : SystemNanoClock.INSTANCE;
+        epochClock = named == null ? clock : SystemEpochClock.INSTANCE;
+        boolean hasStarted = false;
+        try {
+            final ChannelNodes nodes = settings.nodes();
+            final long freeBytes = Files.getFileStore(directory.getParent()).getUsableSpace();
+            wait = own(new SocketWait());
+            paths = own(new NetworkPaths(directory.toString(), nanoClock, wait::wake));
+            pacing = new SendPacing(settings.options(), settings.keys(), nodes, paths);
+            final ReceiveMemory memory = new ReceiveMemory(
+                    ReceiveMemory.within(settings.limits(), freeBytes), AeronClients.LINGER_NS, nanoClock);
+            guard = new ReceiveGuard(memory, settings.keys(), nodes, paths, nanoClock);
+            load = new LineLoad(wait::wake, System::nanoTime);
+            if (settings.plane() != null) {
+                load.expectSilentStreams();
+            }
+            final IdleStrategy sleep = load.newServiceStrategy(
+                    TimeUnit.MILLISECONDS.toNanos(nodes == null ? AeronClients.SLEEP_MS : NODE_SLEEP_MS));
+            final MediaDriver driver =
+                    own(MediaDriver.launch(context(named != null).asyncExecutorIdleStrategy(sleep)));
+            if (named != null) {
+                named.onStarted();
+            }
+            aeron = connect(driver, sleep);
+            if (nodes == null) { // the thread of a node's driver has no turns for them
+                paths.publish();
+            }
+            hasStarted = true;
+        } catch (final InternalError | StorageSpaceException e) { // the first is a SIGBUS
+            throw new IOException(
+                    "no room for the media driver in " + (named == null ? unnamed.path() : directory).getParent()
+                            + ": free " + (SharedMemory.WANTED_BYTES >> 20) + " MiB there"
+                            + (named == null ? " or in " + SHARED_MEMORY : ""),
+                    e);
+        } finally {
+            if (!hasStarted) {
+                CloseHelper.quietCloseAll(parts);
+            }
+        }
+    }
+
+    private <T extends AutoCloseable> T own(final T part) {
+        parts.push(part);
+        return part;
+    }
+
+    private MediaDriver.Context context(final boolean isNamed) {
+        final int bufferLength = SocketBuffers.grantedReceiveBytes(
+                SystemUtil.getSizeAsInt(Configuration.SOCKET_RCVBUF_LENGTH_PROP_NAME, SocketBuffers.WANTED_BYTES));
+        final MediaDriver.Context context = new MediaDriver.Context()
+                .aeronDirectoryName(directory.toString())
+                .threadingMode(settings.threadingMode())
+                .termBufferSparseFile(false)
+                .performStorageChecks(true)
+                .socketRcvbufLength(bufferLength)
+                .errorHandler(settings.errorHandler())
+                .receiveChannelEndpointSupplier(guard)
+                .congestControlSupplier(guard)
+                .sendChannelEndpointSupplier(pacing)
+                .unicastFlowControlSupplier(pacing)
+                .multicastFlowControlSupplier(pacing)
+                .nanoClock(nanoClock)
+                .epochClock(epochClock);
+        if (isNamed) { // an application's channels rely on the window and the timeouts of Aeron's own settings
+            context.dirDeleteOnStart(true)
+                    .dirDeleteOnShutdown(false)
+                    .initialWindowLength(Math.min(context.initialWindowLength(), bufferLength));
+        } else {
+            context.initialWindowLength(bufferLength)
+                    .publicationConnectionTimeoutNs(settings.silenceNs())
+                    .imageLivenessTimeoutNs(2 * settings.silenceNs());
+        }
+        return settings.nodes() == null ? withThreads(context) : forNode(context, settings.nodes());
+    }
+
+    private MediaDriver.Context withThreads(final MediaDriver.Context context) {
+        final Profile.Idle idle = settings.idle();
+        if (settings.threadingMode() == ThreadingMode.INVOKER) {
+            return context.asyncExecutorEnabled(false);
+        }
+        if (settings.threadingMode() == ThreadingMode.SHARED) {
+            return context.sharedIdleStrategy(
+                    new WorkingIdleStrategy(this::runPaths, new DriverIdleStrategy(guard, load, wait, context, idle)));
+        }
+        return context.sharedNetworkIdleStrategy(new WorkingIdleStrategy(this::runPaths, DriverIdleStrategy.of(idle)))
+                .senderIdleStrategy(new WorkingIdleStrategy(pacing.answers()::poll, DriverIdleStrategy.of(idle)))
+                .receiverIdleStrategy(new WorkingIdleStrategy(paths::onReceiverTurn, DriverIdleStrategy.of(idle)));
+    }
+
+    private MediaDriver.Context forNode(final MediaDriver.Context context, final ChannelNodes nodes) {
+        final int mtu = nodes.source().isLoopbackAddress()
+                ? LOOPBACK_MTU
+                : SystemUtil.getSizeAsInt(Configuration.MTU_LENGTH_PROP_NAME, ChannelNodes.MTU);
+        return context.sharedIdleStrategy(nodeSleep)
+                .mtuLength(mtu)
+                .nameResolver(new NodeResolver(nodes))
+                .senderPortManager(new NodePorts(true, nodes.source(), nodeSleep))
+                .receiverPortManager(new NodePorts(false, nodes.source(), nodeSleep));
+    }
+
+    private int runPaths() {
+        return paths.onReceiverTurn() + pacing.answers().poll();
+    }
+
+    private Aeron connect(final MediaDriver driver, final IdleStrategy sleep) {
+        final Aeron.Context client =
+                adapt(AeronClients.context(settings.errorHandler())).idleStrategy(sleep);
+        final AgentInvoker agents = driver.sharedAgentInvoker();
+        if (agents != null) {
+            final AgentInvoker invoker = own(new AgentInvoker(
+                    settings.errorHandler(), null, new InvokedDriver(() -> agents.invoke() + runPaths())));
+            invoker.start();
+            client.useConductorAgentInvoker(true).driverAgentInvoker(invoker);
+        }
+        return Aeron.connect(client);
+    }
+
+    /** Gives a client the directory and the clocks of this driver. */
+    public Aeron.Context adapt(final Aeron.Context client) {
+        return client.aeronDirectoryName(directory.toString())
+                .nanoClock(nanoClock)
+                .epochClock(epochClock);
+    }
+
+    @Override
+    public void close() {
+        AeronClients.close(aeron);
+        AeronClients.withoutInterrupt(() -> CloseHelper.quietCloseAll(parts));
+    }
+}

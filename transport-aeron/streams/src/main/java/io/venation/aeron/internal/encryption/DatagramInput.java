@@ -1,0 +1,158 @@
+package io.venation.aeron.internal.encryption;
+
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.status.SystemCounterDescriptor;
+import io.venation.aeron.internal.idle.SocketPoll;
+import io.venation.aeron.internal.socket.ReceiveBatch;
+import io.venation.security.DatagramCipher;
+import io.venation.security.DatagramKeys;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/**
+ * Reads and decrypts the datagrams of one receiving socket: one at a time through the JDK, or in batches.
+ *
+ * <pre>
+ *   socket ──► {@link ReceiveBatch} ──► {@link PlainDatagrams} ──► buffer of the caller
+ * </pre>
+ *
+ * <p>One thread: the driver's receiver.
+ */
+public final class DatagramInput {
+    /** After so many datagrams, forged ones too, the socket is not read again in this turn of the driver. */
+    private static final int TURN_LIMIT = 128;
+
+    private final SocketPoll socket;
+    /** Null if the socket is not encrypted. */
+    private final DatagramCipher cipher;
+
+    private final BiConsumer<ByteBuffer, InetSocketAddress> onUndecrypted;
+    /** Null while each datagram takes a system call. */
+    private volatile ReceiveBatch batch;
+
+    private PlainDatagrams plain;
+    private int turnCount;
+
+    /**
+     * Creates an input without batches.
+     *
+     * @param single        receives one datagram through the JDK.
+     * @param keys          null if the socket is not encrypted.
+     * @param onUndecrypted sees at least those datagrams that are not encrypted, up to the position of the buffer.
+     */
+    public DatagramInput(
+            final Function<ByteBuffer, InetSocketAddress> single,
+            final DatagramKeys keys,
+            final MediaDriver.Context context,
+            final BiConsumer<ByteBuffer, InetSocketAddress> onUndecrypted) {
+        this.onUndecrypted = onUndecrypted;
+        socket = new SocketPoll(
+                buffer -> receivesBatches() ? batch.fill() : single.apply(buffer),
+                context.receiverCachedNanoClock(),
+                context.sharedIdleStrategy());
+        cipher = keys == null
+                ? null
+                : new DatagramCipher(
+                        keys,
+                        false,
+                        this::readSingle,
+                        context.receiverCachedNanoClock(),
+                        context.systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS));
+    }
+
+    /** Returns null if the socket is not encrypted. */
+    public DatagramCipher cipher() {
+        return cipher;
+    }
+
+    /** Receives batches from now on, if the system can do that. */
+    public void openBatch(final DatagramChannel channel, final PlainDatagrams.Images images) {
+        final ReceiveBatch opened = ReceiveBatch.open(channel);
+        plain = opened == null ? null : new PlainDatagrams(cipher, images);
+        batch = opened;
+    }
+
+    /** Any thread. */
+    public boolean receivesBatches() {
+        return batch != null;
+    }
+
+    public void beginTurn() {
+        turnCount = 0;
+    }
+
+    /** Returns whether the caller should process further datagrams before the driver has its next turn. */
+    public boolean mayContinue() {
+        return turnCount < TURN_LIMIT && socket.driverSleeps();
+    }
+
+    /** Returns whether datagrams have left the socket, and wait here. A selector does not see them. */
+    public boolean hasWaiting() {
+        return receivesBatches() && (!plain.isEmpty() || batch.hasWaiting());
+    }
+
+    /** Returns how many datagrams the last {@link #read} has merged. */
+    public int mergedCount() {
+        return receivesBatches() ? plain.takenCount() : 1;
+    }
+
+    /**
+     * Receives a genuine datagram, or several merged ones.
+     *
+     * @param buffer receives it at its start. Its position is the length then.
+     * @return the source, or null if there is none in this turn.
+     */
+    public InetSocketAddress read(final ByteBuffer buffer) {
+        if (!receivesBatches()) {
+            return cipher == null ? readSingle(buffer) : cipher.receive(buffer);
+        }
+        while (plain.isEmpty()) {
+            if (!batch.hasWaiting() && (turnCount >= TURN_LIMIT || socket.apply(buffer) == null)) {
+                return null;
+            }
+            drain(batch, buffer);
+        }
+        final InetSocketAddress source = plain.take(buffer);
+        if (cipher == null) {
+            onUndecrypted.accept(buffer, source);
+        }
+        return source;
+    }
+
+    private void drain(final ReceiveBatch from, final ByteBuffer scratch) {
+        for (int room; from.hasWaiting() && (room = plain.room(from)) > 0; ) {
+            final int addedCount = plain.add(from, room);
+            if (addedCount == 0) {
+                final int length = Math.min(from.length(), scratch.capacity());
+                onUndecrypted.accept(
+                        scratch.clear()
+                                .put(0, from.bytes(), from.offset(), length)
+                                .position(length),
+                        from.source());
+            }
+            turnCount += Math.max(1, addedCount);
+            from.remove(Math.max(1, addedCount));
+        }
+    }
+
+    private InetSocketAddress readSingle(final ByteBuffer buffer) {
+        final InetSocketAddress source = turnCount++ < TURN_LIMIT ? socket.apply(buffer) : null;
+        if (source != null) {
+            onUndecrypted.accept(buffer, source);
+        }
+        return source;
+    }
+
+    public void free() {
+        if (cipher != null) {
+            cipher.free();
+        }
+        if (batch != null) {
+            batch.free();
+            plain.free();
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.venation.aeron.internal.idle;
+
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.status.SystemCounterDescriptor;
+import io.venation.aeron.internal.DriverInternals;
+import io.venation.tuning.Profile;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.BusySpinIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.SleepingIdleStrategy;
+import org.agrona.concurrent.YieldingIdleStrategy;
+import org.agrona.concurrent.ringbuffer.RingBuffer;
+
+/**
+ * Lets the driver's thread wait for datagrams. Under a light {@link LineLoad}, it sleeps until a datagram arrives or an agent wakes it.
+ * Otherwise it sleeps for a fixed time between the datagrams of another machine, because a turn without a datagram costs as much as one
+ * with a datagram. For peers on this machine it uses the strategy of the profile; under a light load only if that strategy never sleeps.
+ */
+public final class DriverIdleStrategy implements IdleStrategy {
+    /** Socket buffers of the default size hold what 5 Gbit/s bring in this time. */
+    public static final long LINE_SLEEP_NS = TimeUnit.MICROSECONDS.toNanos(200);
+
+    /** A turn with more bytes has moved data, and not only heartbeats. */
+    private static final int CONTROL_BYTES = 256;
+
+    private final IdleStrategy local;
+    private final boolean profileSleeps;
+    private final Arrivals arrivals;
+    private final LineLoad load;
+    private final SocketWait wait;
+    private final MediaDriver.Context context;
+    /** Null before the first turn, and if Aeron hides it. */
+    private RingBuffer commands;
+
+    private boolean hasStarted;
+    private long changeCount;
+    private long sentBytes;
+    private long receivedBytes;
+
+    public DriverIdleStrategy(
+            final Arrivals arrivals,
+            final LineLoad load,
+            final SocketWait wait,
+            final MediaDriver.Context context,
+            final Profile.Idle idle) {
+        this.arrivals = arrivals;
+        this.load = load;
+        this.wait = wait;
+        this.context = context;
+        local = of(idle);
+        profileSleeps = idle == Profile.Idle.BACKOFF || idle == Profile.Idle.SLEEP;
+        if (profileSleeps) {
+            load.allowRest();
+        }
+    }
+
+    /** Creates the strategy that a profile names, for one thread. */
+    public static IdleStrategy of(final Profile.Idle idle) {
+        return switch (idle) {
+            case BACKOFF ->
+                new BackoffIdleStrategy(10, 20, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MICROSECONDS.toNanos(100));
+            case SLEEP -> new SleepingIdleStrategy(LINE_SLEEP_NS);
+            case YIELD -> YieldingIdleStrategy.INSTANCE;
+            case SPIN -> BusySpinIdleStrategy.INSTANCE;
+        };
+    }
+
+    /** Returns whether the driver sleeps as soon as it has no work. */
+    boolean sleeps() {
+        return arrivals.hasLine();
+    }
+
+    /** Returns whether a datagram ends the sleep. */
+    boolean awaitsEvents() {
+        return load.isSignalled() && (profileSleeps || sleeps());
+    }
+
+    SocketWait socketWait() {
+        return wait;
+    }
+
+    @Override
+    public void idle(final int workCount) {
+        if (workCount <= 0) {
+            idle();
+            return;
+        }
+        reset();
+        final long sent = total(SystemCounterDescriptor.BYTES_SENT);
+        final long received = total(SystemCounterDescriptor.BYTES_RECEIVED);
+        if (received != receivedBytes || sent == sentBytes) { // a turn that has only sent gives the agents no work
+            load.wakeAgents();
+        }
+        if (sent - sentBytes + received - receivedBytes > CONTROL_BYTES) {
+            load.onData();
+        }
+        sentBytes = sent;
+        receivedBytes = received;
+        updateLoad();
+    }
+
+    @Override
+    public void idle() {
+        updateLoad();
+        if (awaitsEvents()) {
+            wait.await(Math.max(1, TimeUnit.NANOSECONDS.toMillis(load.sleepNs(LINE_SLEEP_NS))));
+        } else if (sleeps()) {
+            LockSupport.parkNanos(load.sleepNs(LINE_SLEEP_NS));
+        } else {
+            local.idle();
+        }
+    }
+
+    private void updateLoad() {
+        if (!hasStarted) {
+            hasStarted = true;
+            commands = DriverInternals.commands(context);
+        }
+        final long nowNs = context.senderCachedNanoClock().nanoTime();
+        final long count = commands == null ? changeCount + 1 : commands.producerPosition() + arrivals.setupCount();
+        if (count != changeCount) {
+            changeCount = count;
+            load.onChange(nowNs);
+        }
+        if (load.isDue(nowNs)) {
+            load.update(
+                    total(SystemCounterDescriptor.BYTES_SENT) + total(SystemCounterDescriptor.BYTES_RECEIVED),
+                    arrivals.shortestRoundTripNs(),
+                    nowNs);
+        }
+    }
+
+    private long total(final SystemCounterDescriptor counter) {
+        return context.systemCounters().get(counter).getPlain();
+    }
+
+    @Override
+    public void reset() {
+        local.reset();
+    }
+}

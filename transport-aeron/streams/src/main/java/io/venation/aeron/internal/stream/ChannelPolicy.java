@@ -1,0 +1,109 @@
+package io.venation.aeron.internal.stream;
+
+import io.aeron.ChannelUri;
+import io.aeron.CommonContext;
+import io.venation.aeron.internal.encryption.EndpointKeys;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * Decides which channels and destinations a plane accepts.
+ *
+ * @param isOpen see {@code PlaneContext.isOpen()}.
+ */
+public record ChannelPolicy(boolean isOpen) {
+    private static final String GROUP_REFUSAL = ": multicast and multi-destination channels cannot be encrypted."
+            + " Open one encrypted stream for each receiver, or use no keys and set isOpen to true in a closed network";
+
+    /** Throws {@link IllegalArgumentException} if the plane refuses a channel. */
+    public void check(final String channel) {
+        if (!isOpen && !hasOnlyAddedDestinations(ChannelUri.parse(channel))) {
+            requireProtected(channel);
+        }
+    }
+
+    /** Returns a destination for a stream, or throws {@link IllegalArgumentException}. */
+    public String destination(final String channel, final String destination) {
+        if (!isManual(ChannelUri.parse(channel))) {
+            throw new IllegalArgumentException(channel + ": has no list of destinations. Add control-mode=manual");
+        }
+        final ChannelUri uri = ChannelUri.parse(destination);
+        if (hasKeys(uri) || (!isOpen && leavesMachine(uri))) {
+            throw new IllegalArgumentException(destination + GROUP_REFUSAL);
+        }
+        return destination;
+    }
+
+    private static boolean isManual(final ChannelUri uri) {
+        return CommonContext.MDC_CONTROL_MODE_MANUAL.equals(uri.get(CommonContext.MDC_CONTROL_MODE_PARAM_NAME));
+    }
+
+    /** With a tag, a channel shares the destinations of other streams. */
+    private static boolean hasOnlyAddedDestinations(final ChannelUri uri) {
+        return isManual(uri)
+                && Stream.of(
+                                CommonContext.ENDPOINT_PARAM_NAME,
+                                CommonContext.MDC_CONTROL_PARAM_NAME,
+                                CommonContext.TAGS_PARAM_NAME)
+                        .noneMatch(uri::containsKey);
+    }
+
+    public static void requireProtected(final String channel) {
+        final ChannelUri uri = ChannelUri.parse(channel);
+        if (hasKeys(uri) || !leavesMachine(uri)) {
+            return;
+        }
+        throw new IllegalArgumentException(
+                channel
+                        + (isGroup(uri)
+                                ? GROUP_REFUSAL
+                                : ": has no keys, so other machines could read and change the stream."
+                                        + " Encrypt it with EncryptedSender and EncryptedReceiver, or set isOpen to true in a closed network"));
+    }
+
+    private static boolean hasKeys(final ChannelUri uri) {
+        return uri.containsKey(EndpointKeys.PEER_PARAMETER) || uri.containsKey(EndpointKeys.KEYS_PARAMETER);
+    }
+
+    private static boolean isGroup(final ChannelUri uri) {
+        if (uri.containsKey(CommonContext.MDC_CONTROL_PARAM_NAME)
+                || uri.containsKey(CommonContext.MDC_CONTROL_MODE_PARAM_NAME)) {
+            return true;
+        }
+        try {
+            return InetAddress.ofLiteral(host(uri.get(CommonContext.ENDPOINT_PARAM_NAME, "")))
+                    .isMulticastAddress();
+        } catch (final IllegalArgumentException _) {
+            return false; // a name
+        }
+    }
+
+    private static String host(final String address) {
+        return address.substring(0, Math.max(0, address.lastIndexOf(':')));
+    }
+
+    /** Returns whether other machines could use a channel. */
+    private static boolean leavesMachine(final ChannelUri uri) {
+        if (!uri.isUdp() || !uri.prefix().isEmpty()) { // a spy uses the memory of the driver
+            return false;
+        }
+        final List<String> addresses = Stream.of(
+                        CommonContext.ENDPOINT_PARAM_NAME, CommonContext.MDC_CONTROL_PARAM_NAME)
+                .map(uri::get)
+                .filter(Objects::nonNull)
+                .toList();
+        return addresses.isEmpty() || !addresses.stream().allMatch(address -> isLoopback(host(address)));
+    }
+
+    public static boolean isLoopback(final String host) {
+        try {
+            return (host.equalsIgnoreCase("localhost") ? InetAddress.getByName(host) : InetAddress.ofLiteral(host))
+                    .isLoopbackAddress();
+        } catch (final IllegalArgumentException | UnknownHostException _) {
+            return false;
+        }
+    }
+}

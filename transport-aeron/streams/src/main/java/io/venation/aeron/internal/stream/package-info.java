@@ -1,0 +1,2 @@
+/** Verifies, counts and closes for the publications and subscriptions of a plane. */
+package io.venation.aeron.internal.stream;

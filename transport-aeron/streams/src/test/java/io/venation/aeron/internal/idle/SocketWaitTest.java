@@ -1,0 +1,88 @@
+package io.venation.aeron.internal.idle;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.aeron.Subscription;
+import io.aeron.driver.MediaDriver;
+import io.venation.aeron.EmbeddedDriver;
+import io.venation.aeron.FreePort;
+import io.venation.transfer.Turns;
+import io.venation.tuning.Profile;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+final class SocketWaitTest {
+    private static final long HOUR_MS = TimeUnit.HOURS.toMillis(1);
+
+    @Test
+    void shouldLoseNoWakeUp() throws Exception {
+        final AtomicInteger offered = new AtomicInteger();
+        final AtomicInteger taken = new AtomicInteger();
+        final int count = 2_000;
+        try (SocketWait wait = new SocketWait()) {
+            Thread.ofPlatform().daemon().start(() -> {
+                while (taken.get() < count) {
+                    wait.await(HOUR_MS);
+                    taken.set(offered.get());
+                }
+            });
+            while (offered.get() < count) {
+                offered.getAndIncrement();
+                wait.wake();
+                Turns.rapidlyUntil(() -> taken.get() == offered.get());
+            }
+        }
+    }
+
+    /** A driver without agents never sleeps in its selector. */
+    @Test
+    void shouldFreeThePortOfARemovedDestination() throws Exception {
+        final InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePort.find());
+        try (EmbeddedDriver driver = EmbeddedDriver.launch()) {
+            final Subscription subscription = driver.aeron().addSubscription("aeron:udp?control-mode=manual", 1);
+            final String destination = "aeron:udp?endpoint=127.0.0.1:" + address.getPort();
+            subscription.addDestination(destination);
+            Turns.until(() -> !subscription.localSocketAddresses().isEmpty());
+            subscription.removeDestination(destination);
+            Turns.until(() -> isFree(address));
+        }
+    }
+
+    private static boolean isFree(final SocketAddress address) {
+        try (DatagramChannel socket = DatagramChannel.open()) {
+            return socket.bind(address).isOpen();
+        } catch (final IOException e) {
+            return false;
+        }
+    }
+
+    @Test
+    void shouldWakeForADatagramAndFreeThePortOfAClosedSocket() throws IOException {
+        try (SocketWait wait = new SocketWait()) {
+            final MediaDriver.Context context = new MediaDriver.Context();
+            context.sharedIdleStrategy(new DriverIdleStrategy(
+                    null, new LineLoad(wait::wake, System::nanoTime), wait, context, Profile.Idle.SLEEP));
+            final SocketAddress address;
+            try (DatagramChannel socket =
+                    DatagramChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+                address = socket.getLocalAddress();
+                socket.configureBlocking(false);
+                SocketWait.watch(socket, context);
+                socket.send(ByteBuffer.allocate(1), address);
+                wait.await(HOUR_MS);
+                assertEquals(address, socket.receive(ByteBuffer.allocate(1)));
+            }
+            SocketWait.release(context);
+            DatagramChannel.open().bind(address).close();
+        }
+    }
+}
