@@ -126,6 +126,16 @@ no_icmp='table inet no_icmp {
     chain pass { type filter hook forward priority -10; tcp flags syn tcp option maxseg size set 1200; }; }'
 export nat no_udp no_udp_answers no_icmp
 
+# A batch of datagrams passes a virtual interface as one packet. This rule drops those above a length.
+no_batches() { echo "table ip no_batches { chain pass { type filter hook forward priority 0; meta l4proto udp meta length > $1 drop; }; }"; }
+
+# Replaces the IPv4 address of a site. Arguments: site, last byte.
+set_address() {
+    ip -n "$space-$1" -4 address flush dev eth0
+    ip -n "$space-$1" address add "10.79.$1.$2/24" dev eth0
+    ip -n "$space-$1" route add default via "10.79.$1.1"
+}
+
 # Sets the MTU behind the router. The interfaces of the sites keep theirs.
 path_mtu() {
     local n

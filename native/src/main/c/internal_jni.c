@@ -3,6 +3,8 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <jni.h>
+#include <netinet/in.h>
+#include <string.h>
 #include <sys/socket.h>
 
 #include "futex.h"
@@ -57,4 +59,36 @@ JNIEXPORT jint JNICALL ENTRY(Sockets_receive)(JNIEnv *environment, jclass type, 
 {
     UNUSED;
     return recvmmsg(descriptor, (struct mmsghdr *)(uintptr_t)headers, (unsigned)count, MSG_DONTWAIT, NULL);
+}
+
+JNIEXPORT jint JNICALL ENTRY(Sockets_send)(JNIEnv *environment, jclass type, jint descriptor, jboolean is_ipv6, jlong data, jint length,
+                                           jlong to_first, jlong to_second, jint port, jlong from_first, jlong from_second)
+{
+    UNUSED;
+    const jlong to[] = {to_first, to_second}, from[] = {from_first, from_second};
+    struct sockaddr_in name4 = {.sin_family = AF_INET, .sin_port = htons((uint16_t)port)};
+    struct sockaddr_in6 name6 = {.sin6_family = AF_INET6, .sin6_port = htons((uint16_t)port)};
+    struct in_pktinfo info4 = {0};
+    struct in6_pktinfo info6 = {0};
+    memcpy(&name6.sin6_addr, to, sizeof to);
+    memcpy(&info6.ipi6_addr, from, sizeof from);
+    memcpy(&name4.sin_addr, &name6.sin6_addr.s6_addr[12], sizeof name4.sin_addr);
+    memcpy(&info4.ipi_spec_dst, &info6.ipi6_addr.s6_addr[12], sizeof info4.ipi_spec_dst);
+
+    _Alignas(struct cmsghdr) unsigned char control[CMSG_SPACE(sizeof info6)] = {0};
+    const size_t info_length = is_ipv6 ? sizeof info6 : sizeof info4;
+    const struct cmsghdr header = {.cmsg_len = CMSG_LEN(info_length),
+                                   .cmsg_level = is_ipv6 ? IPPROTO_IPV6 : IPPROTO_IP,
+                                   .cmsg_type = is_ipv6 ? IPV6_PKTINFO : IP_PKTINFO};
+    memcpy(control, &header, sizeof header);
+    memcpy(control + sizeof header, is_ipv6 ? (void *)&info6 : (void *)&info4, info_length);
+    struct iovec bytes = {.iov_base = (void *)(uintptr_t)data, .iov_len = (size_t)length};
+    const struct msghdr message = {.msg_name = is_ipv6 ? (void *)&name6 : (void *)&name4,
+                                   .msg_namelen = is_ipv6 ? sizeof name6 : sizeof name4,
+                                   .msg_iov = &bytes,
+                                   .msg_iovlen = 1,
+                                   .msg_control = control,
+                                   .msg_controllen = CMSG_SPACE(info_length)};
+    const ssize_t result = sendmsg(descriptor, &message, MSG_DONTWAIT);
+    return result >= 0 ? (jint)result : errno == EAGAIN ? 0 : -errno;
 }

@@ -11,4 +11,22 @@ public final class Sockets {
      * @return the number of filled headers, or -1 if it has received nothing.
      */
     public static native int receive(int descriptor, long headers, int count);
+
+    /**
+     * Sends a datagram from one of the addresses of this machine, and does not wait. Each address is two words with the 16 bytes of IPv6, in
+     * the order of memory. An address of IPv4 is mapped.
+     *
+     * @param isIpv6 the family of the socket.
+     * @return the length; 0 if the socket is full; or the negative {@code errno}.
+     */
+    public static native int send(
+            int descriptor,
+            boolean isIpv6,
+            long data,
+            int length,
+            long toFirst,
+            long toSecond,
+            int port,
+            long fromFirst,
+            long fromSecond);
 }

@@ -137,6 +137,33 @@ final class MixedVersionsTest {
 
     @ParameterizedTest
     @CsvSource({"RELEASED, CURRENT", "CURRENT, RELEASED"})
+    void shouldCarryAnEncryptedStream(final Version server, final Version client) throws Exception {
+        assumeFalse(release.equals(FIRST_RELEASE));
+        new TestNode(path.resolve("server"))
+                .trust("client", new TestNode(path.resolve("client")), "--allow", "publish:1");
+        final Forked receiver = startEncrypted(server, "receive ./server ");
+        receiver.waitFor(() -> receiver.err().contains("listening"));
+
+        CommandFolder.outputOf(startEncrypted(client, "send ./client ").outcome());
+
+        receiver.waitFor(() -> receiver.err().contains("received " + EncryptedEnd.LENGTH));
+    }
+
+    private Forked startEncrypted(final Version version, final String line) throws IOException {
+        final String lib = System.getenv("VENATION_RELEASED") + "/" + release + "/transport-aeron/target/lib";
+        final String own = System.getProperty("java.class.path");
+        final List<String> command = List.of(
+                System.getProperty("java.home") + "/bin/java",
+                "@" + lib + "/jvm.options",
+                "-cp",
+                version == Version.RELEASED ? lib + "/*:" + own : own,
+                EncryptedEnd.class.getName());
+        processes.add(Forked.startJvm(command, Map.of(), folder.words(line + address)));
+        return processes.getLast();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RELEASED, CURRENT", "CURRENT, RELEASED"})
     void shouldTransferIntoAStore(final Version server, final Version client) throws Exception {
         listen(server, "receive --store ./store --keys ./server", address);
 

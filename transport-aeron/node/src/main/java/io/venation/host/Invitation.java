@@ -1,8 +1,8 @@
 package io.venation.host;
 
 import io.venation.host.internal.runtime.InvitationSecrets;
-import io.venation.host.internal.runtime.NodeAddress;
 import io.venation.security.NodeId;
+import io.venation.security.internal.HostAddresses;
 import java.util.Arrays;
 import java.util.HexFormat;
 
@@ -41,7 +41,7 @@ public record Invitation(String address, NodeId node, byte[] secret) {
         final String[] parts = line.strip().split("/", -1);
         try {
             if (parts.length == 2 || parts.length == 3 && !parts[2].isEmpty()) {
-                NodeAddress.parse(parts[0]); // fails if it is no address
+                HostAddresses.parse(parts[0]); // fails if it is no address
                 return new Invitation(
                         parts[0], NodeId.parse(parts[1]), HexFormat.of().parseHex(parts.length == 2 ? "" : parts[2]));
             }

@@ -2,12 +2,12 @@ package io.venation.host;
 
 import io.venation.cam.ShardMap;
 import io.venation.guest.ProofOfWork;
-import io.venation.host.internal.runtime.NodeAddress;
 import io.venation.host.internal.runtime.NodeFiles;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.StateMachine;
 import io.venation.overlay.Member;
 import io.venation.receipt.Digest;
+import io.venation.security.internal.HostAddresses;
 import io.venation.store.RootedStore;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -73,7 +73,7 @@ public final class NodeContext {
 
     /** Returns the address at which the node listens. */
     InetSocketAddress listenAddress() throws IOException {
-        final InetSocketAddress address = NodeAddress.parse(listen);
+        final InetSocketAddress address = HostAddresses.parse(listen);
         return new InetSocketAddress(InetAddress.getByName(address.getHostString()), address.getPort());
     }
 

@@ -79,8 +79,13 @@ public final class ClientSession extends Session {
             final NetworkPaths paths = NetworkPaths.of(context.aeron());
             final InetSocketAddress server = paths == null ? null : PathChannels.server(endpoint);
             final boolean hasPath = connection == null ? PathChannels.needsOpenPath(server) : connection.path() != null;
-            final String channel =
-                    hasPath ? PathChannels.shared(endpoint.replyChannel(), socketTag()) : endpoint.replyChannel();
+            final String channel = hasPath
+                    ? PathChannels.shared(
+                            connection == null || server == null
+                                    ? endpoint.replyChannel()
+                                    : PathChannels.replies(endpoint),
+                            socketTag())
+                    : endpoint.replyChannel();
             replies = subscribe(channel, replyStreamId());
             frames = sends ? null : subscribe(channel, ~replyStreamId());
             if (hasPath) {
@@ -180,7 +185,7 @@ public final class ClientSession extends Session {
         if (hasPorts && connection != null && !hasSentCopy) {
             hasSentCopy = true;
             connection.requireCommonTransport(peer());
-            connection.trySend(EarlyRequests.encode(writer.sessionId(), this::fill));
+            connection.sendLater(EarlyRequests.encode(writer.sessionId(), this::fill));
         }
         if (!hasPorts || !writer.isConnected()) {
             if (isLate(CONNECT_NS

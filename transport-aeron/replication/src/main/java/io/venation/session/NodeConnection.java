@@ -1,15 +1,9 @@
 package io.venation.session;
 
 import io.aeron.Aeron;
-import io.venation.aeron.internal.path.NetworkPath;
+import io.venation.aeron.internal.connection.PeerConnection;
 import io.venation.codec.session.FailureCode;
-import io.venation.security.ConnectionHandler;
-import io.venation.security.ConnectionKeys;
 import io.venation.security.DatagramKeys;
-import io.venation.security.DatagramPeer;
-import io.venation.security.KeyNumbers;
-import io.venation.security.MessageOutput;
-import io.venation.security.internal.TunnelEnd;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicLong;
@@ -19,30 +13,9 @@ import org.agrona.DirectBuffer;
  * The connection to one process at another node, as its sessions see it. They continue while the TLS connection is lost,
  * and end when the other node may no longer connect. Thread-safe.
  */
-final class NodeConnection implements ConnectionHandler, TunnelEnd {
-    /** The server at this end of a connection. Threads of the connection call it. */
-    interface Server {
-        /** Lets a path use the socket of the server. */
-        void attach(NetworkPath path);
-
-        Access access(String node);
-    }
-
-    private final DatagramKeys keys;
-    private final DatagramPeer peer;
-    private final int features;
-    /** Null if this end has no paths. */
-    private final NetworkPath path;
-    /** Null at a client, whose sessions attach the path. */
-    private final Server own;
-
+final class NodeConnection extends PeerConnection {
     private final AtomicLong socketTag = new AtomicLong();
-    private volatile int peerFeatures;
-    private volatile Access access;
     private final EarlyRequests earlyRequests = new EarlyRequests();
-
-    /** Null before the first connection. */
-    private volatile MessageOutput output;
 
     private volatile boolean hasEnded;
     /** Reason for the end, or null if a process has closed the connection. Written before the keys are removed. */
@@ -50,18 +23,14 @@ final class NodeConnection implements ConnectionHandler, TunnelEnd {
 
     private NodeConnection(
             final DatagramKeys keys, final int features, final InetSocketAddress server, final Server own) {
-        this.keys = keys;
-        this.features = features;
-        this.own = own;
-        peer = keys.add(own == null);
-        path = features == 0 ? null : NetworkPath.withKeys(peer, server);
+        super(keys, features, server, own);
     }
 
     /**
      * Creates the connection of a client, without keys.
      *
      * @param keys     of the media driver.
-     * @param features of {@link TunnelEnd}.
+     * @param features of {@code TunnelEnd}.
      * @param server   its UDP address, or null if it has no single one.
      */
     static NodeConnection toServer(final DatagramKeys keys, final int features, final InetSocketAddress server) {
@@ -74,64 +43,6 @@ final class NodeConnection implements ConnectionHandler, TunnelEnd {
     }
 
     @Override
-    public int features() {
-        return features;
-    }
-
-    @Override
-    public void onFeatures(final int other, final InetSocketAddress address) {
-        peerFeatures = other;
-        if (path != null) {
-            path.onGreeting(features, other, address);
-            if (own != null && path.isSupported()) {
-                own.attach(path);
-            }
-        }
-    }
-
-    @Override
-    public void onTunnel(final Output tunnel) {
-        if (path != null) {
-            path.onKeys(tunnel);
-        }
-    }
-
-    @Override
-    public void onDatagrams(final DirectBuffer message, final int offset, final int length) throws IOException {
-        if (path == null || !path.isSupported()) {
-            throw new IOException("the other end sent an unexpected message");
-        }
-        path.onDatagrams(message, offset, length);
-    }
-
-    @Override
-    public void onAccessRequest() throws IOException {
-        if (own != null) {
-            output.send(own.access(peer.node()).encode());
-        }
-    }
-
-    @Override
-    public void onAccessReply(final DirectBuffer message, final int length) throws IOException {
-        access = Access.decode(message, length);
-    }
-
-    @Override
-    public KeyNumbers onConnect(final ConnectionKeys connected) {
-        return keys.accept(peer, connected);
-    }
-
-    @Override
-    public void onReady(final ConnectionKeys connected, final KeyNumbers numbers) {
-        keys.sendUnder(peer, connected, numbers);
-    }
-
-    @Override
-    public void onOpen(final MessageOutput opened) {
-        output = opened;
-    }
-
-    @Override
     public void onMessage(final DirectBuffer message, final int length) throws IOException {
         earlyRequests.add(message, length);
     }
@@ -141,31 +52,13 @@ final class NodeConnection implements ConnectionHandler, TunnelEnd {
         failure = reason == null
                 ? null
                 : new SessionException(isTemporary ? FailureCode.INTERRUPTED : FailureCode.FAILED, reason);
-        keys.remove(peer);
-        if (path != null) {
-            path.close();
-        }
+        super.onEnd(reason, isTemporary);
         hasEnded = true;
-    }
-
-    /** Returns the other process, for channels to it. */
-    DatagramPeer peer() {
-        return peer;
-    }
-
-    /** Returns the path to the other process, or null. */
-    NetworkPath path() {
-        return path;
-    }
-
-    /** Returns the answer to {@link Access#request}, or null. */
-    Access access() {
-        return access;
     }
 
     /** Returns the setting of the other process, or null if it has no paths. */
     TcpFallback peerFallback() {
-        return TcpFallback.of(peerFeatures);
+        return TcpFallback.of(peerFeatures());
     }
 
     /** Returns the tag with which all sessions of a client share one socket. */
@@ -179,7 +72,7 @@ final class NodeConnection implements ConnectionHandler, TunnelEnd {
      * @param server for the message.
      */
     void requireCommonTransport(final String server) {
-        final TcpFallback here = TcpFallback.of(features);
+        final TcpFallback here = TcpFallback.of(features());
         final TcpFallback there = peerFallback();
         if (here == TcpFallback.ALWAYS && (there == null || there == TcpFallback.NEVER)) {
             throw new SessionException(server + (there == null ? " is an older release" : " has --tcp never")
@@ -196,20 +89,8 @@ final class NodeConnection implements ConnectionHandler, TunnelEnd {
     }
 
     /** Sends an optional message over TLS in the background. */
-    void trySend(final byte[] message) {
-        final MessageOutput current = output;
-        Thread.ofPlatform().daemon().name("tls-request").start(() -> {
-            try {
-                current.send(message);
-            } catch (final IOException _) {
-                // the client connects again
-            }
-        });
-    }
-
-    /** Returns whether sessions can use the connection. */
-    boolean isReady() {
-        return output != null;
+    void sendLater(final byte[] message) {
+        Thread.ofPlatform().daemon().name("tls-request").start(() -> trySend(message));
     }
 
     /** Returns whether no datagram can arrive any more. */

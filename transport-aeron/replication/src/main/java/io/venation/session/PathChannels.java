@@ -4,13 +4,12 @@ import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.venation.aeron.ChannelProfile;
 import io.venation.aeron.LineOptions;
-import io.venation.aeron.internal.path.NetworkPath;
 import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.security.DatagramLayout;
+import io.venation.security.internal.HostAddresses;
 import io.venation.tuning.ChannelLimits;
 import io.venation.tuning.Profile;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,20 +18,17 @@ import java.net.NetworkInterface;
 /** Adapts the channels of a session to its network path. */
 final class PathChannels {
     private static final int MTU_UNIT = 32;
-    /** Any port finds the route to a host. */
-    private static final int DISCARD_PORT = 9;
 
     private PathChannels() {}
 
     /** Returns the one UDP address to which a client sends, or null if its channels have none, or two. */
     static InetSocketAddress server(final SessionEndpoint endpoint) {
         final String address = address(endpoint.controlChannel());
-        final int colon = address.lastIndexOf(':');
-        if (colon < 0 || !address.equals(address(endpoint.frameChannel()))) {
+        final InetSocketAddress named = HostAddresses.find(address);
+        if (named == null || !address.equals(address(endpoint.frameChannel()))) {
             return null;
         }
-        final InetSocketAddress server =
-                new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+        final InetSocketAddress server = new InetSocketAddress(named.getHostString(), named.getPort());
         return server.isUnresolved() || server.getAddress().isMulticastAddress() ? null : server;
     }
 
@@ -57,10 +53,21 @@ final class PathChannels {
         return uri.toString();
     }
 
-    /** Returns a channel whose publication sends along a path. */
-    static String along(final String channel, final NetworkPath path) {
-        final ChannelUri uri = ChannelUri.parse(channel);
-        uri.put(NetworkPaths.PATH_PARAMETER, Integer.toString(path.id()));
+    /**
+     * Returns the channel at which a client with keys receives. If the endpoint has the address that the system would choose anyway, the socket
+     * takes any address. The session then continues over UDP if this machine gets a new one.
+     */
+    static String replies(final SessionEndpoint endpoint) {
+        final ChannelUri uri = ChannelUri.parse(endpoint.replyChannel());
+        final InetAddress server = server(endpoint).getAddress();
+        try {
+            final String usual = HostAddresses.text(HostAddresses.local(server).getHostAddress(), 0);
+            if (!server.isLoopbackAddress() && usual.equals(uri.get(CommonContext.ENDPOINT_PARAM_NAME))) {
+                uri.put(CommonContext.ENDPOINT_PARAM_NAME, HostAddresses.anyPort(server));
+            }
+        } catch (final IOException _) {
+            // this machine has no network at the moment, which the subscription reports
+        }
         return uri.toString();
     }
 
@@ -69,14 +76,6 @@ final class PathChannels {
         return chosenMtu != 0 || remote.isLoopbackAddress()
                 ? channel
                 : channel + "|" + NetworkPaths.GROWTH_PARAMETER + "=true";
-    }
-
-    /** Returns the address from which this machine reaches a host. Sends nothing. */
-    static InetAddress local(final InetAddress remote) throws IOException {
-        try (DatagramSocket probe = new DatagramSocket()) {
-            probe.connect(new InetSocketAddress(remote, DISCARD_PORT));
-            return probe.getLocalAddress();
-        }
     }
 
     /** Returns the MTU for a host. It is lower than usual if the own interface is a tunnel, so that datagrams need no pieces. */

@@ -2,6 +2,7 @@ package io.venation.session;
 
 import io.aeron.Subscription;
 import io.venation.aeron.ChannelKeys;
+import io.venation.aeron.internal.connection.Access;
 import io.venation.aeron.internal.path.NetworkPath;
 import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.aeron.internal.path.PathState;
@@ -49,7 +50,7 @@ public final class PathCheck {
         final String channel = connection == null
                 ? endpoint.replyChannel()
                 : ChannelKeys.receive(
-                        PathChannels.shared(endpoint.replyChannel(), connection.socketTag(context.aeron())));
+                        PathChannels.shared(PathChannels.replies(endpoint), connection.socketTag(context.aeron())));
         try (Subscription socket = ChannelKeys.addSubscription(
                 context.aeron(), channel, context.random().nextInt())) {
             final PathCheck check = new PathCheck(context, connection);
@@ -77,7 +78,7 @@ public final class PathCheck {
     private PathReport withKeys() {
         await(connection::isReady, STEP_NS);
         if (connection.path().isSupported()) {
-            connection.trySend(Access.request());
+            connection.sendLater(Access.request());
             await(() -> connection.access() != null, STEP_NS);
         }
         return report(connection.path());

@@ -1,6 +1,7 @@
 package io.venation.session;
 
 import io.aeron.Subscription;
+import io.venation.aeron.internal.connection.Access;
 import io.venation.aeron.internal.path.NetworkPath;
 import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.security.TrustedNode;

@@ -6,6 +6,7 @@ import io.aeron.CommonContext;
 import io.aeron.Subscription;
 import io.venation.aeron.ChannelProfile;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.security.internal.HostAddresses;
 import io.venation.tuning.ChannelLimits;
 import io.venation.tuning.Profile;
 import java.io.IOException;
@@ -86,15 +87,15 @@ public record SessionEndpoint(
     public static SessionEndpoint to(
             final String host, final int port, final int mtu, final long frameLimit, final int receivePort)
             throws IOException {
-        final InetAddress remote = InetAddress.getByName(host);
+        final InetAddress remote = HostAddresses.resolve(host);
         if (mtu != 0 && !ChannelLimits.isMtu(mtu)) {
             throw new IllegalArgumentException("mtu=" + mtu + ": must be " + ChannelLimits.MTU_RULE);
         }
-        final InetAddress local = PathChannels.local(remote);
+        final InetAddress local = HostAddresses.local(remote);
         final int chosenMtu = mtu != 0 ? mtu : PathChannels.defaultMtu(remote, local);
-        final String endpoint = bracketed(remote.getHostAddress()) + ":" + port;
+        final String endpoint = HostAddresses.text(remote.getHostAddress(), port);
         return new SessionEndpoint(
-                bracketed(host) + ":" + port,
+                HostAddresses.text(host, port),
                 InetSocketAddress.createUnresolved(host, port),
                 null,
                 PathChannels.frames(
@@ -108,7 +109,7 @@ public record SessionEndpoint(
                         .mtu(Math.min(chosenMtu, 8_192))
                         .termLength(CONTROL_TERM_LENGTH)
                         .build(),
-                udp(bracketed(local.getHostAddress()) + ":" + receivePort).build());
+                udp(HostAddresses.text(local.getHostAddress(), receivePort)).build());
     }
 
     /**
@@ -120,11 +121,11 @@ public record SessionEndpoint(
      * @throws IOException if the host is unknown.
      */
     public static SessionEndpoint at(final String host, final int port) throws IOException {
-        final InetAddress local = InetAddress.getByName(host);
+        final InetAddress local = HostAddresses.resolve(host);
         final String channel =
-                udp(bracketed(local.getHostAddress()) + ":" + port).build();
+                udp(HostAddresses.text(local.getHostAddress(), port)).build();
         return new SessionEndpoint(
-                bracketed(host) + ":" + port, new InetSocketAddress(local, port), null, channel, channel, "");
+                HostAddresses.text(host, port), new InetSocketAddress(local, port), null, channel, channel, "");
     }
 
     /**
@@ -150,7 +151,7 @@ public record SessionEndpoint(
         if (isIpc(sourceIdentity, "replyPort", replyPort)) {
             return ipc().replyChannel();
         }
-        return udp(bracketed(host(sourceIdentity)) + ":" + replyPort)
+        return udp(HostAddresses.text(HostAddresses.host(sourceIdentity), replyPort))
                 .mtu(mtu == 0 ? ChannelProfile.NETWORK_MTU_IPV6 : Math.min(mtu, ChannelProfile.NETWORK_MTU_IPV6))
                 .termLength(CONTROL_TERM_LENGTH)
                 .build();
@@ -169,10 +170,10 @@ public record SessionEndpoint(
         if (isIpc(sourceIdentity, "framesPort", framesPort)) {
             return ipc().frameChannel();
         }
-        final InetAddress remote = InetAddress.getByName(host(sourceIdentity));
+        final InetAddress remote = InetAddress.getByName(HostAddresses.host(sourceIdentity));
         return PathChannels.frames(
-                udp(bracketed(host(sourceIdentity)) + ":" + framesPort)
-                        .mtu(mtu != 0 ? mtu : PathChannels.defaultMtu(remote, PathChannels.local(remote)))
+                udp(HostAddresses.text(HostAddresses.host(sourceIdentity), framesPort))
+                        .mtu(mtu != 0 ? mtu : PathChannels.defaultMtu(remote, HostAddresses.local(remote)))
                         .termLength(frameTermLength(remote, Long.MAX_VALUE))
                         .build(),
                 mtu,
@@ -195,12 +196,9 @@ public record SessionEndpoint(
     static String printable(final String sourceIdentity) {
         return isIpc(sourceIdentity)
                 ? sourceIdentity
-                : bracketed(host(sourceIdentity)) + sourceIdentity.substring(sourceIdentity.lastIndexOf(':'));
-    }
-
-    private static String host(final String sourceIdentity) {
-        final String host = sourceIdentity.substring(0, sourceIdentity.lastIndexOf(':'));
-        return host.replaceAll("^\\[|]$", "");
+                : HostAddresses.text(
+                        HostAddresses.host(sourceIdentity),
+                        HostAddresses.parse(sourceIdentity).getPort());
     }
 
     /**
@@ -239,11 +237,6 @@ public record SessionEndpoint(
                 .sparse(true); // otherwise the stream begins later
     }
 
-    /** Encloses an IPv6 address in brackets, because it contains colons. */
-    private static String bracketed(final String host) {
-        return host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
-    }
-
     boolean isReplyReady(final Subscription replies) {
         return isIpc() || replies.tryResolveChannelEndpointPort() != null;
     }
@@ -254,7 +247,7 @@ public record SessionEndpoint(
         }
         final String endpoint =
                 ChannelUri.parse(replies.tryResolveChannelEndpointPort()).get(CommonContext.ENDPOINT_PARAM_NAME);
-        return Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1));
+        return HostAddresses.parse(endpoint).getPort();
     }
 
     boolean isIpc() {

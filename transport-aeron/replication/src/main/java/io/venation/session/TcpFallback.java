@@ -1,7 +1,7 @@
 package io.venation.session;
 
+import io.venation.aeron.internal.connection.PeerConnection;
 import io.venation.security.internal.TunnelEnd;
-import java.util.Locale;
 
 /** Determines when the datagrams of sessions with keys travel over their TLS connection instead of UDP. */
 public enum TcpFallback {
@@ -13,7 +13,7 @@ public enum TcpFallback {
     ALWAYS(TunnelEnd.PATH | TunnelEnd.TCP_ALLOWED | TunnelEnd.TCP_FORCED);
 
     /** System property of the default: {@code auto}, {@code never} or {@code always}. */
-    public static final String PROPERTY = "venation.line.tcp";
+    public static final String PROPERTY = PeerConnection.TCP_PROPERTY;
 
     private final int features;
 
@@ -28,12 +28,7 @@ public enum TcpFallback {
      * @throws IllegalArgumentException if it has another value.
      */
     public static TcpFallback ofProperties() {
-        final String value = System.getProperty(PROPERTY, "auto");
-        try {
-            return valueOf(value.toUpperCase(Locale.ROOT));
-        } catch (final IllegalArgumentException e) {
-            throw new IllegalArgumentException(PROPERTY + "=" + value + ": must be auto, never or always", e);
-        }
+        return of(PeerConnection.featuresOfProperties());
     }
 
     /** Returns the setting in a greeting, or null if its sender has no paths. */

@@ -3,6 +3,7 @@ package io.venation.aeron;
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.security.internal.HostAddresses;
 import io.venation.tuning.ChannelLimits;
 import io.venation.tuning.Profile;
 import java.net.Inet6Address;
@@ -98,9 +99,9 @@ public final class ChannelProfile {
 
     /** Returns the host of {@code HOST:PORT}, or null if it is missing or unknown. */
     private static InetAddress host(final String endpoint) {
-        final int colon = endpoint.lastIndexOf(':');
+        final String host = HostAddresses.host(endpoint);
         try {
-            return colon <= 0 ? null : InetAddress.getByName(endpoint.substring(0, colon));
+            return host.isEmpty() ? null : InetAddress.getByName(host);
         } catch (final UnknownHostException e) {
             return null;
         }

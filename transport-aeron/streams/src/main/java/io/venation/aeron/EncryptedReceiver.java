@@ -2,8 +2,10 @@ package io.venation.aeron;
 
 import io.venation.aeron.internal.AeronClients;
 import io.venation.aeron.internal.connection.InboundSessions;
+import io.venation.aeron.internal.connection.PeerConnection;
 import io.venation.aeron.internal.connection.StreamConnection;
 import io.venation.aeron.internal.connection.StreamNotice;
+import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.frame.PrintableText;
 import io.venation.message.MessageLossHandler;
 import io.venation.security.CipherWarmUp;
@@ -36,6 +38,7 @@ public final class EncryptedReceiver implements AutoCloseable {
     private final DatagramKeys datagramKeys;
     private final ErrorHandler errors;
     private final String channel;
+    private final int features = PeerConnection.featuresOfProperties();
     private final InboundSessions sessions;
     private final Map<DatagramPeer, Connection> connections = new ConcurrentHashMap<>();
     private final SecureListener listener;
@@ -48,7 +51,11 @@ public final class EncryptedReceiver implements AutoCloseable {
         errors = plane.context().errorHandler();
         channel = ChannelKeys.receive(address.channel());
         sessions = new InboundSessions(
-                plane.client, plane.driver().gates(), keys, LatticePlane.threadErrors(plane.context()));
+                plane.client,
+                NetworkPaths.of(plane.aeron()),
+                plane.driver().gates(),
+                keys,
+                LatticePlane.threadErrors(plane.context()));
         listener = SecureListener.open(address.resolve(), keys, _ -> accept(), SystemNanoClock.INSTANCE);
     }
 
@@ -128,8 +135,8 @@ public final class EncryptedReceiver implements AutoCloseable {
 
     private Connection accept() {
         final Connection connection = new Connection();
-        plane.driver().gates().confine(connection.peer);
-        connections.put(connection.peer, connection);
+        plane.driver().gates().confine(connection.peer());
+        connections.put(connection.peer(), connection);
         return connection;
     }
 
@@ -141,12 +148,12 @@ public final class EncryptedReceiver implements AutoCloseable {
     private void watch() {
         while (!isClosed) {
             for (final Connection connection : connections.values()) {
-                final String withdrawal = sessions.withdrawal(connection.peer);
+                final String withdrawal = sessions.withdrawal(connection.peer());
                 if (withdrawal != null && connection.dismissal == null) {
                     connection.dismiss("has withdrawn a permission of this node. Its log has the remedy");
                     report(withdrawal);
                 }
-                for (final StreamNotice end : sessions.takeEnds(connection.peer)) {
+                for (final StreamNotice end : sessions.takeEnds(connection.peer())) {
                     Thread.startVirtualThread(() -> connection.trySend(end));
                 }
             }
@@ -182,18 +189,18 @@ public final class EncryptedReceiver implements AutoCloseable {
         private volatile boolean isLost;
 
         Connection() {
-            super(datagramKeys, false);
+            super(datagramKeys, features, null, sessions);
         }
 
         /** Removes the keys at once, and informs the sender in the background. */
         synchronized void dismiss(final String reason) {
             dismissal = reason;
-            datagramKeys.remove(peer);
+            cutOff();
             Thread.startVirtualThread(this::sendDismissal);
         }
 
         private void sendDismissal() {
-            sessions.positions(peer).forEach(this::trySend);
+            sessions.positions(peer()).forEach(this::trySend);
             isLost = !trySend(new StreamNotice(StreamNotice.CLOSED, 0, 0, StreamNotice.NO_IMAGE, dismissal));
         }
 
@@ -213,7 +220,10 @@ public final class EncryptedReceiver implements AutoCloseable {
         @Override
         protected void onNotice(final StreamNotice notice) throws IOException {
             if (dismissal == null) {
-                trySend(sessions.answer(peer, notice));
+                if (hasPath()) { // the socket exists only while there is a subscription
+                    sessions.attach(path());
+                }
+                trySend(sessions.answer(peer(), notice));
             } else {
                 sendDismissal();
             }
@@ -222,8 +232,8 @@ public final class EncryptedReceiver implements AutoCloseable {
         @Override
         public void onEnd(final String reason, final boolean isTemporary) {
             super.onEnd(reason, isTemporary);
-            connections.remove(peer);
-            plane.driver().gates().release(peer);
+            connections.remove(peer());
+            plane.driver().gates().release(peer());
             if (reason != null) {
                 report(PrintableText.of(reason));
             }

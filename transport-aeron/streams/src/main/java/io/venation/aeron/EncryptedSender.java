@@ -1,19 +1,25 @@
 package io.venation.aeron;
 
 import io.aeron.ExclusivePublication;
+import io.aeron.Subscription;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.venation.aeron.internal.AeronClients;
+import io.venation.aeron.internal.connection.PeerConnection;
 import io.venation.aeron.internal.connection.StreamConnection;
 import io.venation.aeron.internal.connection.StreamNotice;
+import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.frame.PrintableText;
 import io.venation.security.CipherWarmUp;
 import io.venation.security.DatagramKeys;
 import io.venation.security.KeyDirectory;
 import io.venation.security.MessageOutput;
 import io.venation.security.SecureClient;
+import io.venation.security.internal.HostAddresses;
 import io.venation.security.internal.NodeAddress;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +49,9 @@ public final class EncryptedSender implements AutoCloseable {
     private final LatticePlane plane;
     private final PlaneContext context;
     private final NodeAddress address;
+    /** Null if the name is unknown, which the connection reports. */
+    private final InetSocketAddress server;
+
     private final Connection connection;
     private final SecureClient client;
     private final SecureRandom random = new SecureRandom();
@@ -50,6 +59,8 @@ public final class EncryptedSender implements AutoCloseable {
     private final Map<Integer, Outbound> streams = new ConcurrentHashMap<>();
     /** The reason for the end of the connection, or null. */
     private volatile String end;
+    /** Keeps the socket of the path open. Null before the first stream, and if the receiver has no paths. */
+    private volatile Subscription socket;
 
     /** A stream that has ended while its publication was open, or null. */
     private volatile Outbound broken;
@@ -60,6 +71,7 @@ public final class EncryptedSender implements AutoCloseable {
         this.address = address;
         context = plane.context();
         keys.key(); // fails before the driver has a peer
+        server = resolve(address);
         connection = new Connection(plane.keys());
         client = SecureClient.open(
                 address.host(), address.port(), address.node(), keys, connection, SystemNanoClock.INSTANCE);
@@ -81,7 +93,7 @@ public final class EncryptedSender implements AutoCloseable {
         CipherWarmUp.start();
         final EncryptedSender sender = new EncryptedSender(plane, keys, NodeAddress.ofPeer(receiver, keys));
         try {
-            while (!sender.connection.hasOpened()) {
+            while (!sender.connection.isReady()) {
                 sender.requireOpen();
                 sender.pause();
             }
@@ -134,14 +146,15 @@ public final class EncryptedSender implements AutoCloseable {
                     () -> stream.last.type() == StreamNotice.ACCEPTED,
                     " does not answer. Check that it receives encrypted streams at this port");
             final T opened = opener.apply(
-                    ChannelKeys.sendTo(address.channel() + "|session-id=" + sessionId, connection.peer), streamId);
+                    ChannelKeys.sendTo(channel() + "|session-id=" + sessionId, connection.peer()), streamId);
             stream.owner = opened;
             final ExclusivePublication publication = publicationOf.apply(opened);
             await(
                     stream,
                     () -> stream.last.position() >= 0
                             && plane.client.test(() -> publication.isConnected() && publication.positionLimit() > 0),
-                    " answers over TCP, but not over UDP. Allow UDP at this port, and check the log of the receiver");
+                    " answers over TCP, but takes no stream. Check its log. If it is an older release, or an end has "
+                            + PeerConnection.TCP_PROPERTY + "=never, allow UDP at this port");
             stream.publication = publication;
             return opened;
         } catch (final IOException | RuntimeException e) {
@@ -168,6 +181,43 @@ public final class EncryptedSender implements AutoCloseable {
             }
             stream.ask();
             pause();
+        }
+    }
+
+    private static InetSocketAddress resolve(final NodeAddress address) throws IOException {
+        try {
+            return address.resolve();
+        } catch (final UnknownHostException _) {
+            return null;
+        }
+    }
+
+    /** Returns the channel for a publication, and opens the socket of the path for the first one. */
+    private String channel() {
+        if (!connection.hasPath()) {
+            return address.channel();
+        }
+        if (socket == null) {
+            final String replies =
+                    ChannelKeys.receive("aeron:udp?endpoint=" + HostAddresses.anyPort(server.getAddress()));
+            plane.driver().gates().confine(connection.peer());
+            socket = plane.client.call(() -> ChannelKeys.addSubscription(plane.aeron(), replies, random.nextInt()));
+            NetworkPaths.of(plane.aeron()).attach(connection.path(), socket);
+            if (connection.path().isClosed()) {
+                closeSocket();
+            }
+        }
+        return connection.path().channel(address.channel(), context.mtuLength() == 0);
+    }
+
+    private void closeSocket() {
+        plane.driver().gates().release(connection.peer());
+        if (plane.client.gate.enter()) {
+            try {
+                CloseHelper.quietClose(socket);
+            } finally {
+                plane.client.gate.leave();
+            }
         }
     }
 
@@ -213,7 +263,12 @@ public final class EncryptedSender implements AutoCloseable {
         } finally {
             streams.clear();
             end = "the connection to " + address + " is closed";
-            AeronClients.withoutInterrupt(client::close);
+            AeronClients.withoutInterrupt(() -> {
+                if (connection.hasPath()) {
+                    connection.path().drain();
+                }
+                client.close();
+            });
         }
         if (!losses.isEmpty()) {
             losses.stream().skip(1).forEach(losses.getFirst()::addSuppressed);
@@ -304,7 +359,7 @@ public final class EncryptedSender implements AutoCloseable {
 
     private final class Connection extends StreamConnection {
         Connection(final DatagramKeys keys) {
-            super(keys, true);
+            super(keys, server == null ? 0 : PeerConnection.featuresOfProperties(), server, null);
         }
 
         /** Answers can be lost with the last connection, and another process can listen now. */
@@ -331,6 +386,9 @@ public final class EncryptedSender implements AutoCloseable {
         @Override
         public void onEnd(final String reason, final boolean isTemporary) {
             super.onEnd(reason, isTemporary);
+            if (socket != null) {
+                closeSocket();
+            }
             if (reason != null) {
                 end = PrintableText.of(reason);
             }

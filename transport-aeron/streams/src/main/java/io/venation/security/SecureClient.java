@@ -2,6 +2,7 @@ package io.venation.security;
 
 import io.venation.security.ConnectionInput.Greeting;
 import io.venation.security.ConnectionInput.RefusedException;
+import io.venation.security.internal.HostAddresses;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -90,7 +91,7 @@ public final class SecureClient implements AutoCloseable {
         this.source = source;
         this.host = host;
         this.port = port;
-        this.name = (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+        this.name = HostAddresses.text(host, port);
         this.expectedNode = expectedNode;
         this.keys = keys;
         this.handler = handler;

@@ -14,6 +14,7 @@ import io.venation.security.DatagramPeer;
 import io.venation.security.KeyDirectory;
 import io.venation.security.NodeId;
 import io.venation.security.Permission;
+import io.venation.security.internal.HostAddresses;
 import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -119,6 +120,35 @@ final class EncryptedStreamTest {
     }
 
     @Test
+    @Tag("slow")
+    void shouldFollowItsPathThroughNatATunnelAndBlockedUdp() throws Exception {
+        final NatGateway nat = own(new NatGateway(HostAddresses.parse(address).getPort()));
+        final EncryptedSender sender = own(EncryptedSender.connect(sending, siteA, "site-b:" + nat.port()));
+        final MessagePublication publication = sender.addMessagePublication(10);
+        final String text = "x".repeat(20_000);
+        for (final Runnable change :
+                List.<Runnable>of(() -> {}, nat::forgetMappings, () -> nat.mtu(1_300), () -> nat.mtu(0))) {
+            change.run();
+            offer(publication, text);
+            assertEquals("site-a: " + text, next());
+        }
+        sender.close();
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldOpenAStreamOverTcpUntilThePermissionIsWithdrawn() throws Exception {
+        final NatGateway nat = own(new NatGateway(HostAddresses.parse(address).getPort()));
+        nat.mtu(0);
+        final EncryptedSender sender = own(EncryptedSender.connect(sending, siteA, "site-b:" + nat.port()));
+        offer(sender.addMessagePublication(10), "tea");
+        assertEquals("site-a: tea", next());
+        siteB.trust("site-a", siteA.key().id(), "", "publish:11");
+        assertEnds("has withdrawn a permission", sender);
+    }
+
+    @Test
     void shouldContinueItsMetricsAfterAReconnection() throws Exception {
         for (int count = 1; count <= 2; count++) {
             try (EncryptedSender sender = connect()) {
@@ -185,7 +215,7 @@ final class EncryptedStreamTest {
         final byte[] query = new StreamNotice(StreamNotice.QUERY, 10, 7, StreamNotice.NO_IMAGE, "").encode();
         final UnsafeBuffer message = new UnsafeBuffer(query);
         final InboundSessions restarted =
-                new InboundSessions(receiving.client, receiving.driver().gates(), siteB, _ -> {});
+                new InboundSessions(receiving.client, null, receiving.driver().gates(), siteB, _ -> {});
         final DatagramPeer peer = receiving.keys().add(false);
         final StreamNotice answer = restarted.answer(peer, StreamNotice.decode(message, query.length));
         assertEquals(StreamNotice.ENDED, answer.type());

@@ -4,13 +4,10 @@ import io.venation.security.KeyDirectory;
 import io.venation.security.TrustedNode;
 import java.io.IOException;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Contains the address of a listener, as an application gives it.
@@ -22,8 +19,6 @@ import java.util.regex.Pattern;
 public record NodeAddress(String host, int port, String node) {
     /** A driver releases a port shortly after the close of its last subscription. */
     private static final long RELEASE_NS = TimeUnit.SECONDS.toNanos(2);
-
-    private static final Pattern HOST_PORT = Pattern.compile("(?:\\[([\\w:.%-]+)]|([\\w.-]+)):(\\d{1,5})");
 
     /**
      * Parses the {@code HOST:PORT} of this machine, and tests its UDP port, for which Aeron has no clear error.
@@ -69,17 +64,16 @@ public record NodeAddress(String host, int port, String node) {
     }
 
     private static NodeAddress parse(final String text, final String alternative) {
-        final Matcher parts = HOST_PORT.matcher(text);
-        final int port = parts.matches() ? Integer.parseInt(parts.group(3)) : 0;
-        if (port < 1 || port > 65_535) {
+        final InetSocketAddress address = HostAddresses.find(text);
+        if (address == null || address.getPort() == 0) {
             throw new IllegalArgumentException(text + ": must be HOST:PORT with a port from 1 to 65535" + alternative);
         }
-        return new NodeAddress(parts.group(parts.group(1) == null ? 2 : 1), port, null);
+        return new NodeAddress(address.getHostString(), address.getPort(), null);
     }
 
     /** Asks the name service for the host. */
     public InetSocketAddress resolve() throws IOException {
-        return new InetSocketAddress(InetAddress.getByName(host), port);
+        return new InetSocketAddress(HostAddresses.resolve(host), port);
     }
 
     /** Returns the Aeron channel of this address. */
@@ -89,6 +83,6 @@ public record NodeAddress(String host, int port, String node) {
 
     @Override
     public String toString() {
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+        return HostAddresses.text(host, port);
     }
 }

@@ -4,6 +4,7 @@ import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
 import io.venation.cli.CommandFailure;
 import io.venation.host.LowPriority;
+import io.venation.security.internal.HostAddresses;
 import io.venation.session.NodeConnections;
 import io.venation.session.SessionEndpoint;
 import java.io.IOException;
@@ -36,7 +37,7 @@ public record HostPort(String host, int port, String node) {
 
     /** Returns {@code HOST:PORT}, with brackets around an IPv6 address. */
     public String text() {
-        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
+        return HostAddresses.text(host, port);
     }
 
     /** Starts a driver for streams to or from this address. */
@@ -92,17 +93,11 @@ public record HostPort(String host, int port, String node) {
     public static final class Converter implements ITypeConverter<HostPort> {
         @Override
         public HostPort convert(final String text) {
-            final int colon = text.lastIndexOf(':');
-            final String host = colon < 0 ? "" : text.substring(0, colon).replaceAll("^\\[|]$", "");
-            final String port = text.substring(colon + 1);
-            if (host.isEmpty() || !port.matches("\\d{1,5}")) {
-                throw new TypeConversionException("must be HOST:PORT, not '" + text + "'");
+            final InetSocketAddress address = HostAddresses.find(text);
+            if (address == null || address.getPort() == 0) {
+                throw new TypeConversionException("must be HOST:PORT with a port from 1 to 65535, not '" + text + "'");
             }
-            final int number = Integer.parseInt(port);
-            if (number < 1 || number > 65_535) {
-                throw new TypeConversionException("port must be 1..65535, not " + number);
-            }
-            return new HostPort(host, number, null);
+            return new HostPort(address.getHostString(), address.getPort(), null);
         }
     }
 }

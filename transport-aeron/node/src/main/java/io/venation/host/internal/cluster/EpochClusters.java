@@ -11,6 +11,7 @@ import io.venation.ledger.LedgerNode;
 import io.venation.ledger.LedgerState;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
+import io.venation.security.internal.HostAddresses;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -483,9 +484,7 @@ public final class EpochClusters implements Clusters {
         final String name = NodeId.of(other).name();
         final InetSocketAddress address = channels.address(name);
         final String host = address.getHostString();
-        return address.equals(ChannelNodes.UNKNOWN)
-                ? name
-                : (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+        return address.equals(ChannelNodes.UNKNOWN) ? name : HostAddresses.text(host, address.getPort());
     }
 
     @Override

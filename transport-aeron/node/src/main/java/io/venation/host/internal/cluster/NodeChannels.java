@@ -1,10 +1,10 @@
 package io.venation.host.internal.cluster;
 
 import io.venation.aeron.ChannelNodes;
-import io.venation.host.internal.runtime.NodeAddress;
 import io.venation.receipt.Digest;
 import io.venation.security.DatagramKeys;
 import io.venation.security.NodeId;
+import io.venation.security.internal.HostAddresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -71,7 +71,7 @@ public final class NodeChannels implements ChannelNodes {
             return null; // the host of another channel
         }
         try {
-            return address == null ? UNKNOWN : NodeAddress.parse(address);
+            return address == null ? UNKNOWN : HostAddresses.parse(address);
         } catch (final IllegalArgumentException e) {
             return UNKNOWN; // a faulty node can sign any text as its address
         }

@@ -1,6 +1,5 @@
 package io.venation.host.internal.connection;
 
-import io.venation.host.internal.runtime.NodeAddress;
 import io.venation.host.internal.runtime.NodeThread;
 import io.venation.receipt.Digest;
 import io.venation.security.ConnectionHandler;
@@ -13,6 +12,7 @@ import io.venation.security.MessageOutput;
 import io.venation.security.NodeId;
 import io.venation.security.SecureClient;
 import io.venation.security.TrustedNode;
+import io.venation.security.internal.HostAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -375,7 +375,7 @@ public final class Peers implements AutoCloseable {
             final ConnectionHandler handler,
             final NanoClock clock)
             throws IOException {
-        final InetSocketAddress listener = NodeAddress.parse(address);
+        final InetSocketAddress listener = HostAddresses.parse(address);
         return SecureClient.open(source, listener.getHostString(), listener.getPort(), node, keys, handler, clock);
     }
 

@@ -3,10 +3,10 @@ package io.venation.host.internal.ledger;
 import io.venation.host.BlockedPorts;
 import io.venation.host.internal.cluster.ClusterStreams;
 import io.venation.host.internal.connection.KnownMembers;
-import io.venation.host.internal.runtime.NodeAddress;
 import io.venation.ledger.Epoch;
 import io.venation.receipt.Digest;
 import io.venation.security.NodeId;
+import io.venation.security.internal.HostAddresses;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -137,7 +137,7 @@ public final class LedgerDiagnosis {
             return List.of();
         }
         try {
-            final int first = NodeAddress.parse(address).getPort();
+            final int first = HostAddresses.parse(address).getPort();
             return portOffsets.stream().map(offset -> first + offset).toList();
         } catch (final IllegalArgumentException e) {
             return List.of(); // a faulty node can sign any text as its address

@@ -26,7 +26,6 @@ import io.venation.host.VenationNode;
 import io.venation.host.internal.connection.DigestCodec;
 import io.venation.host.internal.connection.RequestCodec;
 import io.venation.host.internal.connection.RequestConnection;
-import io.venation.host.internal.runtime.NodeAddress;
 import io.venation.ledger.CertifiedMap;
 import io.venation.ledger.Epoch;
 import io.venation.object.FrameFault;
@@ -38,6 +37,7 @@ import io.venation.security.MessageOutput;
 import io.venation.security.NodeId;
 import io.venation.security.Relay;
 import io.venation.security.TrustedNode;
+import io.venation.security.internal.HostAddresses;
 import io.venation.snapshot.SnapshotWriter;
 import io.venation.snapshot.Snapshots;
 import java.io.ByteArrayOutputStream;
@@ -159,7 +159,7 @@ final class DistributedCAMTest {
     @Tag("slow")
     void shouldFailAtOnceIfTheConnectionIsLost() throws Exception {
         final int port = FreePort.find();
-        final Relay relay = new Relay(port, NodeAddress.parse(node.address()).getPort());
+        final Relay relay = new Relay(port, HostAddresses.parse(node.address()).getPort());
         try (RemoteStore store = new RemoteStore("127.0.0.1:" + port, null, access.keys())) {
             store.check(node.id().digest(), false, List.of(Digest.of())).join();
             relay.close();

@@ -3,10 +3,13 @@ package io.venation.aeron.internal.connection;
 import io.aeron.Image;
 import io.aeron.Subscription;
 import io.venation.aeron.internal.encryption.StreamGates;
+import io.venation.aeron.internal.path.NetworkPath;
+import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.aeron.internal.stream.PlaneClient;
 import io.venation.security.DatagramPeer;
 import io.venation.security.KeyDirectory;
 import io.venation.security.Permission;
+import io.venation.security.TrustedNode;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +28,7 @@ import org.agrona.ErrorHandler;
  * Admits Aeron sessions to the subscriptions of an {@code EncryptedReceiver}, and reports how far they were read. A session gets one
  * image, because a second one could begin after a gap. Thread-safe.
  */
-public final class InboundSessions {
+public final class InboundSessions implements PeerConnection.Server {
     /** Sessions of one sender, with those that are only remembered. */
     private static final int SESSION_LIMIT = 1_024;
 
@@ -35,6 +38,7 @@ public final class InboundSessions {
     private record Target(int type, AutoCloseable owner, Subscription subscription) {}
 
     private final PlaneClient client;
+    private final NetworkPaths paths;
     private final ErrorHandler errors;
     private final KeyDirectory keys;
     private final StreamGates gates;
@@ -46,8 +50,13 @@ public final class InboundSessions {
     private boolean isClosed;
 
     public InboundSessions(
-            final PlaneClient client, final StreamGates gates, final KeyDirectory keys, final ErrorHandler errors) {
+            final PlaneClient client,
+            final NetworkPaths paths,
+            final StreamGates gates,
+            final KeyDirectory keys,
+            final ErrorHandler errors) {
         this.client = client;
+        this.paths = paths;
         this.errors = errors;
         this.keys = keys;
         this.gates = gates;
@@ -78,6 +87,22 @@ public final class InboundSessions {
             gates.remove(streamId);
             throw e;
         }
+    }
+
+    @Override
+    public synchronized void attach(final NetworkPath path) {
+        targets.values().stream()
+                .filter(target -> !target.subscription.isClosed())
+                .findAny()
+                .ifPresent(target -> paths.attach(path, target.subscription));
+    }
+
+    @Override
+    public Access access(final String node) {
+        final TrustedNode trusted = keys.trustedOrNone().find(node);
+        final boolean mayPublish = trusted != null
+                && trusted.permissions().stream().anyMatch(permission -> permission.kind() == Permission.Kind.PUBLISH);
+        return new Access("EncryptedReceiver", mayPublish ? "" : "publish:ID");
     }
 
     private boolean admits(final DatagramPeer peer, final int streamId, final int sessionId) {

@@ -1,39 +1,15 @@
 package io.venation.aeron.internal.connection;
 
-import io.venation.security.ConnectionHandler;
-import io.venation.security.ConnectionKeys;
 import io.venation.security.DatagramKeys;
-import io.venation.security.DatagramPeer;
-import io.venation.security.KeyNumbers;
-import io.venation.security.MessageOutput;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import org.agrona.DirectBuffer;
 
-/** One end of the TLS connections of encrypted streams. It passes their keys to the driver, and exchanges notices. Thread-safe. */
-public abstract class StreamConnection implements ConnectionHandler {
-    public final DatagramPeer peer;
-
-    private final DatagramKeys keys;
-    private volatile MessageOutput output;
-
-    public StreamConnection(final DatagramKeys keys, final boolean isSender) {
-        this.keys = keys;
-        peer = keys.add(isSender);
-    }
-
-    @Override
-    public KeyNumbers onConnect(final ConnectionKeys connected) {
-        return keys.accept(peer, connected);
-    }
-
-    @Override
-    public void onReady(final ConnectionKeys connected, final KeyNumbers numbers) {
-        keys.sendUnder(peer, connected, numbers);
-    }
-
-    @Override
-    public void onOpen(final MessageOutput opened) {
-        output = opened;
+/** One end of the connection of encrypted streams, which exchanges notices. Thread-safe. */
+public abstract class StreamConnection extends PeerConnection {
+    protected StreamConnection(
+            final DatagramKeys keys, final int features, final InetSocketAddress server, final Server own) {
+        super(keys, features, server, own);
     }
 
     @Override
@@ -43,25 +19,13 @@ public abstract class StreamConnection implements ConnectionHandler {
 
     protected abstract void onNotice(StreamNotice notice) throws IOException;
 
-    @Override
-    public void onEnd(final String reason, final boolean isTemporary) {
-        keys.remove(peer);
-    }
-
-    public boolean hasOpened() {
-        return output != null;
-    }
-
-    /** Sends a notice, which can wait for the peer. Returns false if the connection is lost. The sender then connects and asks again. */
+    /** Sends a notice. If the connection is lost, the sender connects and asks again. */
     public boolean trySend(final StreamNotice notice) {
-        try {
-            if (hasOpened()) {
-                output.send(notice.encode());
-                return true;
-            }
-            return false;
-        } catch (final IOException _) {
-            return false;
-        }
+        return trySend(notice.encode());
+    }
+
+    /** Returns whether both ends have paths. */
+    public boolean hasPath() {
+        return path() != null && path().isSupported();
     }
 }

@@ -6,6 +6,7 @@ import io.venation.aeron.internal.idle.SocketPoll;
 import io.venation.aeron.internal.socket.ReceiveBatch;
 import io.venation.security.DatagramCipher;
 import io.venation.security.DatagramKeys;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
@@ -154,5 +155,10 @@ public final class DatagramInput {
             batch.free();
             plain.free();
         }
+    }
+
+    /** Returns the own address to which the last datagram was sent, or null if it is unknown or the only one of the socket. */
+    public InetAddress local() {
+        return receivesBatches() ? plain.takenLocal() : null;
     }
 }

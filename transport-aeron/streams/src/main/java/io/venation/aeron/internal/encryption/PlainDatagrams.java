@@ -6,6 +6,7 @@ import io.aeron.protocol.HeaderFlyweight;
 import io.venation.aeron.internal.socket.ReceiveBatch;
 import io.venation.security.DatagramCipher;
 import io.venation.security.DatagramLayout;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -44,6 +45,8 @@ final class PlainDatagrams {
     private final int[] offsets = new int[COUNT_LIMIT + 1];
 
     private final InetSocketAddress[] sources = new InetSocketAddress[COUNT_LIMIT];
+    private final InetAddress[] locals = new InetAddress[COUNT_LIMIT];
+    private InetAddress takenLocal;
     private int firstIndex;
     private int endIndex;
     private int takenCount;
@@ -77,6 +80,7 @@ final class PlainDatagrams {
                 cipher == null || addedCount == 0 ? batch.source() : cipher.source(batch.source());
         for (int i = 0; i < addedCount; i++) {
             sources[endIndex] = source;
+            locals[endIndex] = batch.local();
             offsets[endIndex + 1] = offsets[endIndex] + length;
             endIndex++;
         }
@@ -102,6 +106,7 @@ final class PlainDatagrams {
         final int length = Math.min(endOffset - offset, buffer.capacity());
         buffer.clear().put(0, bytes, offset, length).position(length);
         takenCount = end - firstIndex;
+        takenLocal = locals[firstIndex];
         firstIndex = end;
         if (isEmpty()) {
             firstIndex = 0;
@@ -157,5 +162,9 @@ final class PlainDatagrams {
 
     void free() {
         BufferUtil.free(bytes);
+    }
+
+    InetAddress takenLocal() {
+        return takenLocal;
     }
 }

@@ -1,11 +1,14 @@
 package io.venation.aeron.internal.path;
 
+import io.aeron.ChannelUri;
 import io.aeron.driver.Configuration;
 import io.venation.security.DatagramLayout;
 import io.venation.security.DatagramPeer;
 import io.venation.security.PeerAddress;
+import io.venation.security.internal.HostAddresses;
 import io.venation.security.internal.TunnelEnd;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
@@ -56,6 +59,7 @@ public final class NetworkPath {
 
     // set by the connection
     private volatile InetSocketAddress tcpSource;
+    private volatile InetAddress ownHost;
     private volatile boolean isSupported;
     private volatile boolean mayUseTcp;
     private volatile boolean mustUseTcp;
@@ -72,12 +76,16 @@ public final class NetworkPath {
     private final AtomicInteger mappingCount = new AtomicInteger();
     private volatile PathState state = PathState.FIRST;
     private Pieces pieces;
+    private volatile boolean mayBatch = true;
     private boolean hasWarned;
+    private boolean hasWarnedOfBatches;
     private boolean hasTurned;
     private long usedNs;
 
     // set by the driver's sender
     private volatile int sentLength;
+    private volatile boolean hasBatched;
+    private volatile boolean hasStalled;
     private int datagramNumber = RANDOM.nextInt();
 
     private NetworkPath(final DatagramPeer peer, final InetSocketAddress openAddress, final InetSocketAddress server) {
@@ -114,6 +122,7 @@ public final class NetworkPath {
      */
     public void onGreeting(final int ownFeatures, final int peerFeatures, final InetSocketAddress address) {
         tcpSource = PeerAddress.of(address, peer);
+        ownHost = isClient ? ownHost(route().address().getAddress()) : null;
         mayUseTcp = (ownFeatures & peerFeatures & TunnelEnd.TCP_ALLOWED) != 0;
         mustUseTcp = mayUseTcp && ((ownFeatures | peerFeatures) & TunnelEnd.TCP_FORCED) != 0;
         isSupported = (ownFeatures & peerFeatures & TunnelEnd.PATH) != 0;
@@ -263,9 +272,9 @@ public final class NetworkPath {
             return false;
         }
         if (isWhole) {
-            socket.segments().sendWhole(datagram, route.address());
+            socket.segments().sendWhole(datagram, route.destination());
         } else {
-            socket.segments().sendUrgent(datagram, route.address());
+            socket.segments().sendUrgent(datagram, route.destination());
         }
         return true;
     }
@@ -288,7 +297,12 @@ public final class NetworkPath {
     }
 
     /** Applies the results of the probes. */
-    void decide(final UdpState udp, final int foundMtu) {
+    void decide(final UdpState udp, final int foundMtu, final boolean batchesArrive) {
+        if (mayBatch != batchesArrive) {
+            mayBatch = batchesArrive;
+            changeCount.incrementAndGet();
+            warnOfBatches();
+        }
         final boolean usedTcp = usesTcp();
         final boolean hasShrunk = foundMtu < mtu;
         mtu = foundMtu;
@@ -315,6 +329,7 @@ public final class NetworkPath {
     /** Notes a probe or a reply. Without keys, no greeting tells whether the peer uses paths. */
     void onPeerProbes() {
         isSupported = isSupported || peer == null;
+        socket.segments().ignoreCachedMtu();
     }
 
     void state(final PathState value) {
@@ -392,5 +407,90 @@ public final class NetworkPath {
 
     boolean mustUseTcp() {
         return mustUseTcp;
+    }
+
+    /** Returns the address of this end. The socket of a client has the wildcard address, so that it survives a new one. */
+    InetSocketAddress local() {
+        final InetAddress host = ownHost;
+        return host == null || !socket.isWildcard()
+                ? socket.local()
+                : new InetSocketAddress(host, socket.local().getPort());
+    }
+
+    private static InetAddress ownHost(final InetAddress server) {
+        try {
+            return HostAddresses.local(server);
+        } catch (final IOException _) {
+            return null;
+        }
+    }
+
+    private void warnOfBatches() {
+        if (!hasWarnedOfBatches) {
+            hasWarnedOfBatches = true;
+            LOGGER.warn(
+                    "Datagrams to {} are lost although single probes arrive, so they no longer leave in batches, which is slower."
+                            + " Check the network device. To test it: ethtool -K DEVICE tx-udp-segmentation off",
+                    Configuration.sourceIdentity(route().address()));
+        }
+    }
+
+    /** Sends two copies of a probe as a batch. Returns false if they have not left. */
+    boolean sendTwice(final ByteBuffer probe, final Route route) {
+        final ByteBuffer batch = socket.batchBuffer();
+        for (int i = 0; i < 2; i++) {
+            final ByteBuffer datagram =
+                    peer == null ? probe.rewind() : socket.cipher().encrypt(probe.rewind(), peer);
+            if (datagram == null) {
+                return false;
+            }
+            batch.put(datagram);
+        }
+        return socket.segments().sendBatch(batch.flip(), batch.limit() / 2, route.destination());
+    }
+
+    /** Returns whether waiting datagrams may leave as a batch. For the driver's sender. */
+    boolean tryBatch() {
+        if (!hasBatched) {
+            hasBatched = true;
+        }
+        return mayBatch && route().isValidated();
+    }
+
+    boolean takeBatchUse() {
+        final boolean result = hasBatched;
+        hasBatched = false;
+        return result;
+    }
+
+    /** Reports that the data of a stream does not arrive. For the driver's sender. */
+    public void onStall() {
+        hasStalled = true;
+    }
+
+    boolean takeStall() {
+        if (!hasStalled) {
+            return false;
+        }
+        hasStalled = false;
+        return !usesTcp();
+    }
+
+    boolean mayUseTcp() {
+        return mayUseTcp;
+    }
+
+    public boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Returns a channel whose publication sends along this path. If its datagrams may grow, they use the whole MTU beyond loopback. */
+    public String channel(final String channel, final boolean mayGrow) {
+        final ChannelUri uri = ChannelUri.parse(channel);
+        uri.put(NetworkPaths.PATH_PARAMETER, Integer.toString(id));
+        if (mayGrow && !route().address().getAddress().isLoopbackAddress()) {
+            uri.put(NetworkPaths.GROWTH_PARAMETER, "true");
+        }
+        return uri.toString();
     }
 }

@@ -92,6 +92,7 @@ final class PathMonitor {
     private long roundTripNs;
     private long udpHeardNs;
     private long tcpHeardNs;
+    private long silentNs;
 
     PathMonitor(final Probes probes) {
         this.probes = probes;
@@ -128,6 +129,16 @@ final class PathMonitor {
         return probesUdp && state != UdpState.BLOCKED && !search.isDone();
     }
 
+    /** Returns whether the probes over UDP have arrived during the last seconds. Only then does a loss of data say something about the data. */
+    boolean isSteady(final long nowNs) {
+        return state == UdpState.WORKS && nowNs - silentNs >= PathLadder.SETTLE_NS;
+    }
+
+    /** Returns whether the current round follows an answered check. */
+    boolean beginsCheck() {
+        return state == UdpState.WORKS && checkRound == round;
+    }
+
     int round() {
         return round;
     }
@@ -150,6 +161,7 @@ final class PathMonitor {
             udpHeardNs = nowNs;
             tcpHeardNs = nowNs;
             raisedNs = nowNs;
+            silentNs = nowNs - PathLadder.SETTLE_NS;
         }
         isDue = false;
         roundNs = nowNs;
@@ -158,6 +170,7 @@ final class PathMonitor {
             beginCheck(nowNs);
         } else if (probesUdp) {
             repeatCheck();
+            silentNs = missCount > TCP_MISSES ? nowNs : silentNs;
         }
         if (!probesUdp || state == UdpState.BLOCKED || missCount >= TCP_MISSES) {
             probes.sendTcp(round);

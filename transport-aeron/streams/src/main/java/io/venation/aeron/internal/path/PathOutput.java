@@ -151,19 +151,19 @@ public final class PathOutput implements DatagramOutput, DatagramBatch.Target {
 
     @Override
     public boolean takesBatches() {
-        return path.route().isValidated();
+        return path.tryBatch();
     }
 
     @Override
     public int sendBatch(final ByteBuffer datagrams) throws IOException {
-        return socket.segments().channel().send(datagrams, path.route().address());
+        return socket.segments().write(datagrams, path.route().destination());
     }
 
     @Override
     public int sendOne(final ByteBuffer datagram) {
         final int length = datagram.remaining();
         final Route route = path.route();
-        return !route.trySpend(length, 0) || socket.segments().send(datagram, route.address()) ? length : 0;
+        return !route.trySpend(length, 0) || socket.segments().send(datagram, route.destination()) ? length : 0;
     }
 
     public void free() {

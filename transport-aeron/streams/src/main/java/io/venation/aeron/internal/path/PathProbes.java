@@ -2,6 +2,7 @@ package io.venation.aeron.internal.path;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +18,14 @@ final class PathProbes implements PathMonitor.Probes {
 
     private static final long SAMPLE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /** A probe in a batch names this MTU, which its reply repeats. No other probe does. */
+    private static final int BATCH_MARK = 1;
+
+    private static final int BATCH_PROBE_LENGTH = 1_000;
+    private static final int BATCH_MISS_LIMIT = 4;
+
     private final NetworkPath path;
+    private final PathLadder ladder = new PathLadder();
     private final PeerRoutes routes;
     private final PathMonitor monitor = new PathMonitor(this);
     private final UnsafeBuffer fields = new UnsafeBuffer(0, 0);
@@ -31,6 +39,9 @@ final class PathProbes implements PathMonitor.Probes {
     private int peerMtu;
     private InetSocketAddress clientAddress;
     private InetSocketAddress observedAddress;
+
+    /** The batches of probes since the last answered one. At first, one is assumed, so that the path begins with a test. */
+    private int batchMissCount = 1;
 
     private long sampledNs;
     private int sentSampleCount;
@@ -55,7 +66,15 @@ final class PathProbes implements PathMonitor.Probes {
     void onTurn(final long nowNs) {
         monitor.probesUdp(!path.mustUseTcp());
         followRoute();
+        ladder.onTurn(nowNs);
+        if (path.takeStall() && monitor.isSteady(nowNs)) {
+            ladder.onStall(path.mayUseTcp(), nowNs);
+            report(nowNs);
+        }
         if (monitor.onTurn(nowNs)) {
+            if (monitor.beginsCheck() && (path.takeBatchUse() || batchMissCount > 0)) {
+                batchMissCount = probeBatch() ? Math.min(batchMissCount, BATCH_MISS_LIMIT + 1) + 1 : 0;
+            }
             report(nowNs);
         }
         if (samplesLeft.get() > 0 && monitored != null && nowNs - sampledNs >= SAMPLE_INTERVAL_NS) {
@@ -74,6 +93,7 @@ final class PathProbes implements PathMonitor.Probes {
             if (monitored == null
                     || !monitored.address().getAddress().equals(route.address().getAddress())) {
                 monitor.restart(highestMtu(route));
+                ladder.reset();
                 path.onOtherRoute();
             }
             monitored = route;
@@ -96,20 +116,28 @@ final class PathProbes implements PathMonitor.Probes {
 
     /** Returns false if the address lacks the credit, or this end the keys. */
     private boolean probe(final Route route, final int flags, final int round, final int mtu, final int reservedBytes) {
-        final ByteBuffer probe = write(
-                PathLayout.PROBE_TYPE,
-                flags,
-                round,
-                route.token(),
-                mtu,
-                path.socket().local());
+        final ByteBuffer probe = write(PathLayout.PROBE_TYPE, flags, round, route.token(), mtu, path.local());
         final int length = Math.min(mtu - path.overhead(route), PathLayout.DATAGRAM_LIMIT);
         return path.sendUdp(probe.limit(length), route, reservedBytes, mtu > MtuSearch.BASE_MTU);
     }
 
+    /** Sends two probes with one system call, because some devices lose such batches without an error. Returns false if none has left. */
+    private boolean probeBatch() {
+        if (!monitored.isValidated() || monitored.address().getAddress().isLoopbackAddress()) {
+            return false;
+        }
+        final ByteBuffer probe =
+                write(PathLayout.PROBE_TYPE, 0, monitor.round(), monitored.token(), BATCH_MARK, path.local());
+        return path.sendTwice(probe.limit(BATCH_PROBE_LENGTH), monitored);
+    }
+
+    private boolean losesBatches() {
+        return batchMissCount > BATCH_MISS_LIMIT + 1;
+    }
+
     @Override
     public void sendTcp(final int round) {
-        write(PathLayout.PROBE_TYPE, 0, round, 0, 0, path.socket().local());
+        write(PathLayout.PROBE_TYPE, 0, round, 0, 0, path.local());
         path.tunnel().answer(fields, 0, PathLayout.PROBE_LENGTH);
     }
 
@@ -139,7 +167,11 @@ final class PathProbes implements PathMonitor.Probes {
     }
 
     private int sendMtu() {
-        return monitor.state() == UdpState.WORKS ? monitor.mtu() : 0;
+        return monitor.state() == UdpState.WORKS ? usedMtu() : 0;
+    }
+
+    private int usedMtu() {
+        return ladder.step().compareTo(PathLadder.Step.SHORT_DATAGRAMS) < 0 ? monitor.mtu() : MtuSearch.BASE_MTU;
     }
 
     /** Answers a probe over the transport on which it has come. */
@@ -147,6 +179,7 @@ final class PathProbes implements PathMonitor.Probes {
             final UnsafeBuffer probe,
             final int length,
             final InetSocketAddress source,
+            final InetAddress reached,
             final boolean isTcp,
             final long nowNs) {
         heardNs = nowNs;
@@ -170,6 +203,9 @@ final class PathProbes implements PathMonitor.Probes {
             return;
         }
         final Route route = routes.onProbe(source, round, length);
+        if (!path.isClient() && route.address().equals(source)) {
+            route.answerFrom(reached);
+        }
         path.sendUdp(reply, route, 0, false);
         if (route == routes.candidate()) {
             // The new address can belong to somebody who copies datagrams, so the current one gets the reply too.
@@ -189,7 +225,7 @@ final class PathProbes implements PathMonitor.Probes {
         final int round = reply.getInt(PathLayout.ROUND_OFFSET, LITTLE_ENDIAN);
         final boolean isSample = (reply.getByte(PathLayout.FLAGS_OFFSET) & PathLayout.SAMPLE) != 0;
         if (path.isClient() && (isSample || !isTcp)) {
-            clientAddress = path.socket().local();
+            clientAddress = path.local();
             observedAddress = PathLayout.address(reply);
         }
         if (isSample) {
@@ -197,6 +233,8 @@ final class PathProbes implements PathMonitor.Probes {
             returnedSampleCount += isTcp ? 0 : 1;
         } else if (isTcp) {
             monitor.onTcpReply(round, nowNs);
+        } else if (PathLayout.unsigned(reply, PathLayout.PROBE_MTU_OFFSET) == BATCH_MARK) {
+            batchMissCount = 0;
         } else {
             followRoute();
             monitor.onUdpReply(round, PathLayout.unsigned(reply, PathLayout.PROBE_MTU_OFFSET), nowNs);
@@ -211,12 +249,15 @@ final class PathProbes implements PathMonitor.Probes {
     }
 
     private void report(final long nowNs) {
-        path.decide(monitor.state(), monitor.mtu());
+        final UdpState udp = ladder.step() == PathLadder.Step.TCP ? UdpState.BLOCKED : monitor.state();
+        path.decide(udp, usedMtu(), ladder.step() == PathLadder.Step.BATCHES && !losesBatches());
         path.state(new PathState(
                 path.usesTcp() || (peerFlags & PathLayout.USES_TCP) != 0,
-                monitor.state(),
+                udp,
                 monitor.isAnswering(path.usesTcp(), nowNs),
-                monitor.isSearching() || (peerFlags & PathLayout.IS_SEARCHING) != 0,
+                monitor.isSearching()
+                        || (batchMissCount > 0 && !losesBatches())
+                        || (peerFlags & PathLayout.IS_SEARCHING) != 0,
                 sendMtu(),
                 peerMtu,
                 clientAddress,

@@ -2,12 +2,14 @@ package io.venation.aeron.internal.path;
 
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.RttMeasurementFlyweight;
+import io.venation.aeron.internal.socket.Destination;
 import io.venation.aeron.internal.socket.SegmentedSocket;
 import io.venation.security.DatagramCipher;
 import io.venation.security.DatagramPeer;
 import io.venation.security.PeerAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
@@ -24,6 +26,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class PathSocket {
     /** Most paths without keys. Anybody can begin one with a probe. */
     private static final int OPEN_LIMIT = 1_024;
+
+    private static final int BATCH_LENGTH = 4_096;
 
     private final NetworkPaths driver;
     private final int id;
@@ -43,6 +47,10 @@ public final class PathSocket {
     private volatile boolean acceptsStrangers;
     private volatile boolean isClosed;
     private int extraLength;
+    /** The own address to which the current datagram was sent, or null. */
+    private InetAddress reached;
+
+    private Destination last;
     private Pieces strangerPieces;
     private ByteBuffer probe;
 
@@ -71,7 +79,10 @@ public final class PathSocket {
 
     /** Sends an answer to a peer without a path. */
     public void send(final ByteBuffer message, final InetSocketAddress address) {
-        segments.sendUrgent(message, address);
+        if (last == null || !last.address().equals(address)) {
+            last = new Destination(address, null);
+        }
+        segments.sendUrgent(message, last);
     }
 
     /** Returns whether a peer sends the answers to publications to this socket. */
@@ -91,7 +102,8 @@ public final class PathSocket {
      * @param buffer has the datagram up to its position. After the last piece, it has the whole datagram.
      * @return false if the caller must process the buffer.
      */
-    public boolean take(final ByteBuffer buffer, final InetSocketAddress source) {
+    public boolean take(final ByteBuffer buffer, final InetSocketAddress source, final InetAddress reachedAt) {
+        reached = reachedAt;
         extraLength = 0;
         if (!isShared() || !isOwn(buffer)) {
             return false;
@@ -134,7 +146,8 @@ public final class PathSocket {
             final NetworkPath path, final ByteBuffer buffer, final InetSocketAddress source, final boolean isTcp) {
         final int length = buffer.position();
         switch (PathLayout.type(datagram)) {
-            case PathLayout.PROBE_TYPE -> path.probes().onProbe(datagram, length, source, isTcp, driver.nanoTime());
+            case PathLayout.PROBE_TYPE ->
+                path.probes().onProbe(datagram, length, source, reached, isTcp, driver.nanoTime());
             case PathLayout.REPLY_TYPE -> path.probes().onReply(datagram, isTcp, driver.nanoTime());
             case PathLayout.PIECE_TYPE -> {
                 final Pieces pieces = path.pieces();
@@ -159,6 +172,11 @@ public final class PathSocket {
     public void close() {
         isClosed = true;
         driver.remove(id, this);
+        synchronized (this) {
+            if (segments != null) {
+                segments.close();
+            }
+        }
         BufferUtil.free(probe);
     }
 
@@ -200,6 +218,10 @@ public final class PathSocket {
         return driver;
     }
 
+    public boolean isWildcard() {
+        return local.getAddress().isAnyLocalAddress();
+    }
+
     InetSocketAddress local() {
         return local;
     }
@@ -215,8 +237,13 @@ public final class PathSocket {
     /** Returns the buffer for all probes. It has zeros after their fields. For the driver's receiver. */
     ByteBuffer probeBuffer() {
         if (probe == null) {
-            probe = ByteBuffer.allocateDirect(PathLayout.DATAGRAM_LIMIT);
+            probe = ByteBuffer.allocateDirect(PathLayout.DATAGRAM_LIMIT + BATCH_LENGTH);
         }
         return probe.clear();
+    }
+
+    /** Returns an empty buffer for a batch of probes, after {@link #probeBuffer}. */
+    ByteBuffer batchBuffer() {
+        return probe.duplicate().clear().slice(PathLayout.DATAGRAM_LIMIT, BATCH_LENGTH);
     }
 }

@@ -1,6 +1,8 @@
 package io.venation.aeron.internal.path;
 
+import io.venation.aeron.internal.socket.Destination;
 import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /**
@@ -14,17 +16,30 @@ final class Route {
 
     private final InetSocketAddress address;
     private final long token;
+    private volatile Destination destination;
     private volatile boolean isValidated;
     private long creditBytes;
 
     Route(final InetSocketAddress address, final long token, final boolean isValidated) {
         this.address = address;
+        destination = new Destination(address, null);
         this.token = token;
         this.isValidated = isValidated;
     }
 
     InetSocketAddress address() {
         return address;
+    }
+
+    Destination destination() {
+        return destination;
+    }
+
+    /** Sends all further datagrams from the own address that the peer uses. Null changes nothing. For the driver's receiver. */
+    void answerFrom(final InetAddress source) {
+        if (source != null && !source.equals(destination.source()) && !source.isLinkLocalAddress()) {
+            destination = new Destination(address, source);
+        }
     }
 
     /** Returns the random number in the probes to this address. */

@@ -94,7 +94,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
     /** False after the one attempt, and in the driver of a node. */
     private boolean mayOpenBatch;
 
-    private boolean hasLineData;
+    private boolean needsBatch;
     /** Null for multicast, and for several destinations. */
     private PathSocket paths;
     /** How many datagrams the current one stands for. */
@@ -190,14 +190,15 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
      */
     @Override
     public InetSocketAddress receive(final ByteBuffer buffer) {
-        if (mayOpenBatch && hasLineData) {
+        if (mayOpenBatch && needsBatch) {
             mayOpenBatch = false;
             input.openBatch(receiveDatagramChannel, this::isAhead);
         }
         input.beginTurn();
         while (true) {
             final InetSocketAddress source = input.read(buffer);
-            if (source != null && paths != null && paths.take(buffer, source)) {
+            if (source != null && paths != null && paths.take(buffer, source, input.local())) {
+                needsBatch |= paths.isWildcard() && ReceiveGuard.isLine(source.getAddress()); // for the local address
                 continue;
             }
             mergedCount = input.mergedCount();
@@ -480,7 +481,7 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
                     line.keep(termId, termOffset, buffer, newLength, image.spanLength(), mergedCount);
                 }
                 line.onData(termId, termOffset, image.spanLength(), clock.nanoTime());
-                hasLineData = true;
+                needsBatch = true;
             }
         }
         return result;

@@ -196,7 +196,7 @@ public final class ReceiveGuard implements Arrivals, ReceiveChannelEndpointSuppl
         return shortestNs;
     }
 
-    private static boolean isLine(final InetAddress source) {
+    static boolean isLine(final InetAddress source) {
         return !source.isLoopbackAddress() || Boolean.getBoolean(LineOptions.LOOPBACK_PROPERTY);
     }
 

@@ -20,6 +20,7 @@ import io.venation.aeron.internal.path.PathOutput;
 import io.venation.aeron.internal.repair.ParityEncoder;
 import io.venation.aeron.internal.repair.ParityStrength;
 import io.venation.aeron.internal.repair.RepairQueue;
+import io.venation.aeron.internal.repair.RepairWatch;
 import io.venation.security.DatagramPeer;
 import java.net.InetSocketAddress;
 import java.nio.ByteOrder;
@@ -69,6 +70,7 @@ final class PacedFlow extends UnicastFlowControl {
     private boolean mayGrow;
     private LineRate rate;
     private RepairQueue repairs;
+    private final RepairWatch watch = new RepairWatch();
     /** Null while the stream has no parity. */
     private ParityEncoder parity;
     /** Null if the options fix the parity. */
@@ -385,6 +387,9 @@ final class PacedFlow extends UnicastFlowControl {
                     repairs.length());
             if (length == PacedSendEndpoint.BLOCKED) {
                 return 0;
+            }
+            if (length > 0 && path != null && watch.onRepair(position, rate.roundTripNs(), clock.nanoTime())) {
+                path.onStall();
             }
             repairedBytes += length;
             repairCount += length > 0 ? 1 : 0;

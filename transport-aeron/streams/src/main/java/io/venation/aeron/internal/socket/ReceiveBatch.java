@@ -9,6 +9,8 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
+import java.util.Arrays;
+import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.slf4j.Logger;
@@ -24,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   batch:  mmsghdr of each slot │ slot │ slot ...
- *   slot:   0 iovec │ 32 sockaddr │ 64 cmsghdr, length of a datagram │ 128 datagrams ...
+ *   slot:   0 iovec │ 32 sockaddr │ 64 control messages: length of a datagram, local address │ 128 datagrams ...
  * </pre>
  */
 public final class ReceiveBatch {
@@ -34,6 +36,11 @@ public final class ReceiveBatch {
 
     private static final int SOL_UDP = 17;
     private static final int UDP_GRO = 104;
+    private static final int SOL_IP = 0;
+    private static final int IP_PKTINFO = 8;
+    private static final int SOL_IPV6 = 41;
+    private static final int IPV6_RECVPKTINFO = 49;
+    private static final int IPV6_PKTINFO = 50;
     private static final int AF_INET = 2;
 
     // offsets in a header, with the names of the fields in C
@@ -54,14 +61,17 @@ public final class ReceiveBatch {
     private static final int SIN_ADDR = SA_FAMILY + 4;
     private static final int SIN6_ADDR = SA_FAMILY + 8;
     private static final int SIN6_SCOPE_ID = SA_FAMILY + 24;
-    private static final int CMSG_LEN = 64;
-    private static final int CMSG_LEVEL = CMSG_LEN + 8;
-    private static final int CMSG_TYPE = CMSG_LEN + 12;
-    private static final int CMSG_DATA = CMSG_LEN + 16;
+    private static final int CONTROL_OFFSET = 64;
     private static final int DATA_OFFSET = 128;
 
-    private static final int NAME_LENGTH = CMSG_LEN - SA_FAMILY;
-    private static final int CONTROL_LENGTH = DATA_OFFSET - CMSG_LEN;
+    // offsets in a control message
+    private static final int CMSG_LEVEL = 8;
+    private static final int CMSG_TYPE = 12;
+    private static final int CMSG_DATA = 16;
+    private static final int IPI_SPEC_DST = CMSG_DATA + 4;
+
+    private static final int NAME_LENGTH = CONTROL_OFFSET - SA_FAMILY;
+    private static final int CONTROL_LENGTH = DATA_OFFSET - CONTROL_OFFSET;
     /** Joined datagrams have the limit of one IP packet. */
     private static final int DATA_LENGTH = 65_536;
 
@@ -73,7 +83,10 @@ public final class ReceiveBatch {
     /** The {@code sockaddr} of {@link #source}. */
     private final long[] sourceName = new long[NAME_LENGTH / Long.BYTES];
 
+    private final byte[] localName = new byte[16];
+
     private InetSocketAddress source;
+    private InetAddress local;
     private int slotIndex;
     private int filledCount;
     /** The waiting datagrams of the slot are between these offsets. */
@@ -91,7 +104,7 @@ public final class ReceiveBatch {
             fields.putLong(header + MSG_NAME, slot + SA_FAMILY);
             fields.putLong(header + MSG_IOV, slot + IOV_BASE);
             fields.putLong(header + MSG_IOVLEN, 1);
-            fields.putLong(header + MSG_CONTROL, slot + CMSG_LEN);
+            fields.putLong(header + MSG_CONTROL, slot + CONTROL_OFFSET);
             fields.putLong(slotOffset(i) + IOV_BASE, slot + DATA_OFFSET);
             fields.putLong(slotOffset(i) + IOV_LEN, DATA_LENGTH);
             resetLengths(header);
@@ -119,6 +132,12 @@ public final class ReceiveBatch {
         }
         try {
             final ReceiveBatch batch = new ReceiveBatch(channel, RawSocketOption.descriptor(channel));
+            final InetAddress bound = channel.socket().getLocalAddress();
+            if (bound.isAnyLocalAddress() && bound instanceof Inet6Address) {
+                RawSocketOption.set(channel, SOL_IPV6, IPV6_RECVPKTINFO, 1);
+            } else if (bound.isAnyLocalAddress()) {
+                RawSocketOption.set(channel, SOL_IP, IP_PKTINFO, 1);
+            }
             RawSocketOption.set(channel, SOL_UDP, UDP_GRO, 1);
             return batch;
         } catch (final ReflectiveOperationException | RuntimeException e) {
@@ -168,6 +187,11 @@ public final class ReceiveBatch {
         return source;
     }
 
+    /** Returns the address to which the next run was sent, if the socket has the wildcard address. Otherwise returns null. */
+    public InetAddress local() {
+        return local;
+    }
+
     /** Removes datagrams from the start of the next run. */
     public void remove(final int count) {
         beginOffset += count * length();
@@ -183,14 +207,42 @@ public final class ReceiveBatch {
             source = decodeSource(slot);
         }
         final int length = fields.getInt(header + MSG_LEN);
-        final boolean isJoined = fields.getLong(header + MSG_CONTROLLEN) > 0
-                && fields.getInt(slot + CMSG_LEVEL) == SOL_UDP
-                && fields.getInt(slot + CMSG_TYPE) == UDP_GRO
-                && fields.getInt(slot + CMSG_DATA) > 0;
-        segmentLength = isJoined ? fields.getInt(slot + CMSG_DATA) : length;
+        segmentLength = length;
+        final long controlEnd = slot + CONTROL_OFFSET + fields.getLong(header + MSG_CONTROLLEN);
+        for (int message = slot + CONTROL_OFFSET; message + CMSG_DATA < controlEnd; ) {
+            readControl(message);
+            message += BitUtil.align(Math.max(CMSG_DATA, fields.getInt(message)), Long.BYTES);
+        }
         beginOffset = slot + DATA_OFFSET;
         endOffset = beginOffset + length;
         resetLengths(header);
+    }
+
+    private void readControl(final int message) {
+        final int level = fields.getInt(message + CMSG_LEVEL);
+        final int type = fields.getInt(message + CMSG_TYPE);
+        if (level == SOL_UDP && type == UDP_GRO && fields.getInt(message + CMSG_DATA) > 0) {
+            segmentLength = fields.getInt(message + CMSG_DATA);
+        } else if (level == SOL_IP && type == IP_PKTINFO) {
+            takeLocal(message + IPI_SPEC_DST, 4);
+        } else if (level == SOL_IPV6 && type == IPV6_PKTINFO) {
+            takeLocal(message + CMSG_DATA, localName.length);
+        }
+    }
+
+    private void takeLocal(final int offset, final int length) {
+        int difference = 0;
+        for (int i = 0; i < length; i++) {
+            difference |= localName[i] ^ fields.getByte(offset + i);
+        }
+        if (difference != 0) {
+            fields.getBytes(offset, localName, 0, length);
+            try {
+                local = InetAddress.getByAddress(Arrays.copyOf(localName, length));
+            } catch (final UnknownHostException e) {
+                throw new IllegalStateException("length=" + length, e);
+            }
+        }
     }
 
     /** Copies the {@code sockaddr} of a slot, and returns whether it is another one. */

@@ -3,6 +3,7 @@ package io.venation.aeron.internal.stream;
 import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.venation.aeron.internal.encryption.EndpointKeys;
+import io.venation.security.internal.HostAddresses;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -74,15 +75,11 @@ public record ChannelPolicy(boolean isOpen) {
             return true;
         }
         try {
-            return InetAddress.ofLiteral(host(uri.get(CommonContext.ENDPOINT_PARAM_NAME, "")))
+            return InetAddress.ofLiteral(HostAddresses.host(uri.get(CommonContext.ENDPOINT_PARAM_NAME, "")))
                     .isMulticastAddress();
         } catch (final IllegalArgumentException _) {
             return false; // a name
         }
-    }
-
-    private static String host(final String address) {
-        return address.substring(0, Math.max(0, address.lastIndexOf(':')));
     }
 
     /** Returns whether other machines could use a channel. */
@@ -95,7 +92,7 @@ public record ChannelPolicy(boolean isOpen) {
                 .map(uri::get)
                 .filter(Objects::nonNull)
                 .toList();
-        return addresses.isEmpty() || !addresses.stream().allMatch(address -> isLoopback(host(address)));
+        return addresses.isEmpty() || !addresses.stream().allMatch(address -> isLoopback(HostAddresses.host(address)));
     }
 
     public static boolean isLoopback(final String host) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.venation.nativehash.NativeLibrary;
+import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
@@ -54,6 +55,23 @@ final class ReceiveBatchTest {
         receiver = DatagramChannel.open(family).bind(new InetSocketAddress(host, 0));
         channels.add(receiver);
         batch = ReceiveBatch.open(receiver);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"INET, 0.0.0.0", "INET6, ::"})
+    void shouldAnswerFromTheAddressThatTheClientHasUsed(final StandardProtocolFamily family, final String wildcard)
+            throws Exception {
+        listen(family, wildcard);
+        final InetSocketAddress second =
+                new InetSocketAddress("127.0.0.2", receiver.socket().getLocalPort());
+        final DatagramChannel client = DatagramChannel.open(StandardProtocolFamily.INET);
+        channels.add(client);
+        client.send(ByteBuffer.allocate(8), second);
+        Turns.until(() -> batch.fill() != null);
+        assertEquals(second.getAddress(), batch.local());
+        new SegmentedSocket(receiver).send(received.limit(5), new Destination(batch.source(), batch.local()));
+        assertEquals(second, client.receive(received.clear()));
+        assertEquals(5, received.position());
     }
 
     private DatagramChannel connect() throws IOException {

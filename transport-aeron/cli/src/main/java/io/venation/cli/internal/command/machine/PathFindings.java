@@ -1,5 +1,6 @@
 package io.venation.cli.internal.command.machine;
 
+import io.venation.security.internal.HostAddresses;
 import io.venation.session.PathReport;
 import io.venation.session.PathStatus;
 import io.venation.session.TcpFallback;
@@ -155,7 +156,7 @@ record PathFindings(InetSocketAddress server, String ownId) {
 
     private static String text(final InetSocketAddress address) {
         final String host = address.getAddress().getHostAddress();
-        return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + address.getPort();
+        return HostAddresses.text(host, address.getPort());
     }
 
     private static Finding mtu(final PathReport report) {

@@ -1,4 +1,4 @@
-package io.venation.session;
+package io.venation.aeron.internal.connection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -21,12 +21,12 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param command           that runs the server.
  * @param missingPermission its printed form, with a placeholder for the object; empty if the node may use the server.
  */
-record Access(String command, String missingPermission) {
+public record Access(String command, String missingPermission) {
     private static final int TEXT_LIMIT = 256;
     /** The permission becomes part of a command for the user. */
     private static final Pattern PERMISSION = Pattern.compile("[a-zA-Z:-]*");
 
-    static byte[] request() {
+    public static byte[] request() {
         final UnsafeBuffer message = new UnsafeBuffer(new byte[MessageHeaderEncoder.ENCODED_LENGTH]);
         new AccessRequestEncoder().wrapAndApplyHeader(message, 0, new MessageHeaderEncoder());
         return message.byteArray();
