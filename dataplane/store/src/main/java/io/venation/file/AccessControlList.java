@@ -1,10 +1,8 @@
 package io.venation.file;
 
+import io.venation.store.internal.LibC;
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -24,8 +22,7 @@ final class AccessControlList {
     private static final int OWNING_GROUP = 4;
     private static final int NAMED_GROUP = 8;
     private static final int NOT_OWNER = 0077;
-    private static final MethodHandle GETXATTR = SystemCall.of(
-            "getxattr", ValueLayout.ADDRESS, ValueLayout.ADDRESS, ValueLayout.ADDRESS, ValueLayout.JAVA_LONG);
+    private static final byte[] ATTRIBUTE = "system.posix_acl_access".getBytes(StandardCharsets.US_ASCII);
 
     private AccessControlList() {}
 
@@ -59,23 +56,12 @@ final class AccessControlList {
 
     /** Returns no bytes if the file or its file system has no list. */
     private static byte[] read(final byte[] place) throws IOException {
-        try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment state = SystemCall.state(arena);
-            final MemorySegment path = SystemCall.terminated(arena, place);
-            final MemorySegment name = arena.allocateFrom("system.posix_acl_access");
-            final int length = (int) GETXATTR.invokeExact(state, path, name, MemorySegment.NULL, 0L);
-            if (length <= 0) {
-                return new byte[0];
-            }
-            final MemorySegment list = arena.allocate(length);
-            if ((int) GETXATTR.invokeExact(state, path, name, list, list.byteSize()) < 0) {
-                throw SystemCall.failure(state, Path.of("/").resolve(RawPath.relative(place)));
-            }
-            return list.toArray(ValueLayout.JAVA_BYTE);
-        } catch (final IOException | RuntimeException | Error e) {
-            throw e;
-        } catch (final Throwable e) {
-            throw new AssertionError(e);
+        final byte[] list = new byte[Math.max(0, LibC.call("getxattr", place, ATTRIBUTE, 0, 0))];
+        if (list.length > 0) {
+            LibC.require(
+                    LibC.call("getxattr", place, ATTRIBUTE, MemorySegment.ofArray(list), list.length),
+                    Path.of("/").resolve(RawPath.relative(place)));
         }
+        return list;
     }
 }

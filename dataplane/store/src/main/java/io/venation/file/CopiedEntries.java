@@ -6,6 +6,7 @@ import static io.venation.file.EntryStates.isFile;
 import static io.venation.file.EntryStates.isSameFile;
 
 import io.venation.file.internal.Fingerprint;
+import io.venation.store.internal.LibC;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -280,6 +281,6 @@ final class CopiedEntries {
     /** Compares texts, because the exceptions of the JDK have no error number. */
     private static boolean isAny(final IOException cause, final int[] errors) {
         final String reason = FileCommitter.reason(cause);
-        return IntStream.of(errors).anyMatch(errno -> reason.contains(SystemCall.text(errno)));
+        return IntStream.of(errors).anyMatch(errno -> reason.contains(LibC.text(errno)));
     }
 }

@@ -1,6 +1,7 @@
 package io.venation.file;
 
 import io.venation.file.internal.Fingerprint;
+import io.venation.store.internal.LibC;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
@@ -13,8 +14,7 @@ import java.util.regex.Pattern;
 
 /** Identifies a directory and its file system, whichever mount leads to it. Any thread. */
 final class DirectoryPlace {
-    private static final MemorySegment FSTATFS = LinuxCall.find("fstatfs");
-    private static final int FSID_OFFSET = 56;
+    private static final int FSID_INDEX = 7;
     private static final Pattern ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
     // The fields of a line in /proc/self/mountinfo.
@@ -29,11 +29,9 @@ final class DirectoryPlace {
         try (OpenDirectory directory = OpenDirectory.at(path)) {
             final boolean isMountPoint =
                     new TargetEntry(directory, null).mountId() != new TargetEntry(directory, Path.of("..")).mountId();
-            final LinuxCall linux = LinuxCall.get();
-            LinuxCall.require(linux.call(FSTATFS, directory.descriptor(), linux.structAddress(), 0, 0, 0));
-            final long type =
-                    Fingerprint.add(isMountPoint ? 1 : 0, linux.struct().getLong(0));
-            return Fingerprint.add(type, linux.struct().getLong(FSID_OFFSET)) | 1;
+            final long[] statfs = new long[Volumes.STATFS_WORD_COUNT];
+            LibC.require(LibC.call("fstatfs", directory.descriptor(), MemorySegment.ofArray(statfs)), null);
+            return Fingerprint.add(Fingerprint.add(isMountPoint ? 1 : 0, statfs[0]), statfs[FSID_INDEX]) | 1;
         }
     }
 

@@ -1,10 +1,7 @@
 package io.venation.file;
 
+import io.venation.store.internal.LibC;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
@@ -93,7 +90,7 @@ public final class OpenDirectory implements AutoCloseable {
     private static OpenDirectory open(final Path path, final Path place, final boolean followsLink) throws IOException {
         try {
             final int descriptor =
-                    Descriptors.open(path, place, Descriptors.O_DIRECTORY | (followsLink ? 0 : Descriptors.O_NOFOLLOW));
+                    refer(path, place, LibC.O_DIRECTORY | (followsLink ? 0 : LibC.O_NOFOLLOW));
             return new OpenDirectory(path, DESCRIPTORS.resolve(Integer.toString(descriptor)), descriptor);
         } catch (final IOException e) {
             requireDirectory(path, place, followsLink); // throws a better reason, if it finds one
@@ -169,11 +166,11 @@ public final class OpenDirectory implements AutoCloseable {
      * @throws IOException if it is a symbolic link, or its permissions cannot be set.
      */
     static void setMode(final Path place, final int mode) throws IOException {
-        final int descriptor = Descriptors.open(place, place, Descriptors.O_NOFOLLOW);
+        final int descriptor = refer(place, place, LibC.O_NOFOLLOW);
         try {
             Files.setAttribute(DESCRIPTORS.resolve(Integer.toString(descriptor)), MODE, mode);
         } finally {
-            Descriptors.close(descriptor);
+            LibC.call("close", descriptor);
         }
     }
 
@@ -186,7 +183,7 @@ public final class OpenDirectory implements AutoCloseable {
      * @throws IOException if it is no regular file, or cannot be read.
      */
     static FileChannel read(final Path path, final Path place, final boolean followsLink) throws IOException {
-        final int descriptor = Descriptors.open(path, place, followsLink ? 0 : Descriptors.O_NOFOLLOW);
+        final int descriptor = refer(path, place, followsLink ? 0 : LibC.O_NOFOLLOW);
         try {
             final Path file = DESCRIPTORS.resolve(Integer.toString(descriptor));
             if (!Files.isRegularFile(file)) {
@@ -196,7 +193,7 @@ public final class OpenDirectory implements AutoCloseable {
         } catch (final AccessDeniedException e) {
             throw (IOException) new AccessDeniedException(RawPath.printable(path)).initCause(e);
         } finally {
-            Descriptors.close(descriptor);
+            LibC.call("close", descriptor);
         }
     }
 
@@ -227,47 +224,11 @@ public final class OpenDirectory implements AutoCloseable {
     @Override
     public void close() {
         if (userCount.decrementAndGet() == 0) {
-            Descriptors.close(descriptor);
+            LibC.call("close", descriptor);
         }
     }
 
-    /** Calls open(2) and close(2) of Linux. */
-    private static final class Descriptors {
-        private static final int O_CLOEXEC = 02000000;
-        private static final int O_PATH = 010000000;
-        /** Arm and Power have different numbers for these two flags. */
-        private static final boolean HAS_OWN_NUMBERS =
-                System.getProperty("os.arch").matches("aarch64|arm.*|ppc.*");
-
-        private static final int O_DIRECTORY = HAS_OWN_NUMBERS ? 040000 : 0200000;
-        private static final int O_NOFOLLOW = HAS_OWN_NUMBERS ? 0100000 : 0400000;
-        private static final MethodHandle OPEN = SystemCall.of("open", ValueLayout.ADDRESS, ValueLayout.JAVA_INT);
-        private static final MethodHandle CLOSE = SystemCall.of("close", ValueLayout.JAVA_INT);
-
-        static int open(final Path path, final Path place, final int flags) throws IOException {
-            try (Arena arena = Arena.ofConfined()) {
-                final MemorySegment state = SystemCall.state(arena);
-                final int descriptor = (int) OPEN.invokeExact(
-                        state, SystemCall.terminated(arena, RawPath.bytes(place)), O_PATH | O_CLOEXEC | flags);
-                if (descriptor < 0) {
-                    throw SystemCall.failure(state, path);
-                }
-                return descriptor;
-            } catch (final IOException | RuntimeException | Error e) {
-                throw e;
-            } catch (final Throwable e) {
-                throw new AssertionError(e);
-            }
-        }
-
-        static void close(final int descriptor) {
-            try (Arena arena = Arena.ofConfined()) {
-                final int _ = (int) CLOSE.invokeExact(SystemCall.state(arena), descriptor);
-            } catch (final RuntimeException | Error e) {
-                throw e;
-            } catch (final Throwable e) {
-                throw new AssertionError(e);
-            }
-        }
+    private static int refer(final Path path, final Path place, final int flags) throws IOException {
+        return LibC.require(LibC.call("open", RawPath.bytes(place), LibC.O_PATH | LibC.O_CLOEXEC | flags), path);
     }
 }

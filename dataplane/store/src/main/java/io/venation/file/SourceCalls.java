@@ -1,10 +1,9 @@
 package io.venation.file;
 
+import io.venation.store.internal.LibC;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.AccessDeniedException;
@@ -36,10 +35,6 @@ final class SourceCalls {
     private static final int READLINKAT = IS_ARM ? 78 : 267;
     private static final int STATX = IS_ARM ? 291 : 332;
 
-    private static final int O_DIRECTORY = IS_ARM ? 040000 : 0200000;
-    private static final int O_NOFOLLOW = IS_ARM ? 0100000 : 0400000;
-    private static final int O_CLOEXEC = 02000000;
-    private static final int O_PATH = 010000000;
     private static final int AT_SYMLINK_NOFOLLOW = 0x100;
     private static final int AT_NO_AUTOMOUNT = 0x800;
     private static final int AT_EMPTY_PATH = 0x1000;
@@ -72,16 +67,8 @@ final class SourceCalls {
     private static final int NAME_OFFSET = 19;
 
     private static final byte[] NO_NAME = {};
-    private static final MethodHandle SYSCALL = SystemCall.of(
-            "syscall",
-            ValueLayout.JAVA_LONG,
-            ValueLayout.JAVA_LONG,
-            ValueLayout.JAVA_LONG,
-            ValueLayout.JAVA_LONG,
-            ValueLayout.JAVA_LONG,
-            ValueLayout.JAVA_LONG);
 
-    private final MemorySegment errno = SystemCall.state(Arena.ofAuto());
+    private final MemorySegment errno = LibC.state(Arena.ofAuto());
     private final ByteBuffer input = ByteBuffer.allocateDirect(RawPath.LENGTH_LIMIT + 1);
     private final ByteBuffer output = ByteBuffer.allocateDirect(32 * 1024).order(ByteOrder.nativeOrder());
     private final long inputAddress = MemorySegment.ofBuffer(input).address();
@@ -149,17 +136,17 @@ final class SourceCalls {
 
     /** Returns a descriptor for {@link #names}. */
     int openDirectory(final int directory, final byte[] name, final boolean followsLink) throws IOException {
-        return open(directory, name, followsLink, O_DIRECTORY);
+        return open(directory, name, followsLink, LibC.O_DIRECTORY);
     }
 
     /** Returns a descriptor that only refers to an entry. It needs no permission, and does not wait for the writer of a FIFO. */
     int refer(final int directory, final byte[] name, final boolean followsLink) throws IOException {
-        return open(directory, name, followsLink, O_PATH);
+        return open(directory, name, followsLink, LibC.O_PATH);
     }
 
     private int open(final int directory, final byte[] name, final boolean followsLink, final int flags)
             throws IOException {
-        return call(OPENAT, directory, terminated(name), flags | O_CLOEXEC | (followsLink ? 0 : O_NOFOLLOW), 0, 0);
+        return call(OPENAT, directory, terminated(name), flags | LibC.O_CLOEXEC | (followsLink ? 0 : LibC.O_NOFOLLOW), 0, 0);
     }
 
     /** Returns the names in a directory, in byte order. If the directory changes meanwhile, a name can be there twice. */
@@ -192,7 +179,7 @@ final class SourceCalls {
     }
 
     void close(final int descriptor) {
-        invoke(CLOSE, descriptor, 0, 0, 0, 0);
+        LibC.call(errno, "syscall", new long[] {CLOSE, descriptor, 0, 0, 0, 0});
     }
 
     private byte[] copyOutput(final int length) {
@@ -212,26 +199,16 @@ final class SourceCalls {
     private int call(final long number, final long a, final long b, final long c, final long d, final long e)
             throws IOException {
         while (true) {
-            final int result = invoke(number, a, b, c, d, e);
+            final int result = LibC.call(errno, "syscall", new long[] {number, a, b, c, d, e});
             if (result >= 0) {
                 return result;
             }
-            switch (errno.get(ValueLayout.JAVA_INT, 0)) {
+            switch (-result) {
                 case EINTR -> {}
                 case ENOENT -> throw new NoSuchFileException(path.get().toString());
                 case EACCES -> throw new AccessDeniedException(path.get().toString());
-                default -> throw SystemCall.failure(errno, path.get());
+                default -> throw new FileSystemException(path.get().toString(), null, LibC.text(-result));
             }
-        }
-    }
-
-    private int invoke(final long number, final long a, final long b, final long c, final long d, final long e) {
-        try {
-            return (int) SYSCALL.invokeExact(errno, number, a, b, c, d, e);
-        } catch (final RuntimeException | Error failure) {
-            throw failure;
-        } catch (final Throwable failure) {
-            throw new AssertionError(failure);
         }
     }
 }

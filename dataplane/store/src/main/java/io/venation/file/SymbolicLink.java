@@ -1,10 +1,7 @@
 package io.venation.file;
 
+import io.venation.store.internal.LibC;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
 /**
@@ -12,8 +9,6 @@ import java.nio.file.Path;
  * repeated slashes. Any thread.
  */
 final class SymbolicLink {
-    private static final MethodHandle SYMLINK = SystemCall.of("symlink", ValueLayout.ADDRESS, ValueLayout.ADDRESS);
-
     private SymbolicLink() {}
 
     /**
@@ -24,17 +19,6 @@ final class SymbolicLink {
      * @throws IOException if the system refuses, with its reason.
      */
     static void create(final Path link, final byte[] text) throws IOException {
-        try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment state = SystemCall.state(arena);
-            final int result = (int) SYMLINK.invokeExact(
-                    state, SystemCall.terminated(arena, text), SystemCall.terminated(arena, RawPath.bytes(link)));
-            if (result != 0) {
-                throw SystemCall.failure(state, link);
-            }
-        } catch (final IOException | RuntimeException | Error e) {
-            throw e;
-        } catch (final Throwable e) {
-            throw new AssertionError(e);
-        }
+        LibC.require(LibC.call("symlink", text, RawPath.bytes(link)), link);
     }
 }

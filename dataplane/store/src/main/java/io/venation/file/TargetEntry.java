@@ -1,5 +1,6 @@
 package io.venation.file;
 
+import io.venation.store.internal.LibC;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.channels.FileChannel;
@@ -22,9 +23,6 @@ record TargetEntry(OpenDirectory directory, Path name) {
     private static final ThreadLocal<SourceCalls> READERS =
             ThreadLocal.withInitial(() -> new SourceCalls(() -> Path.of(".")));
 
-    private static final MemorySegment UTIMENSAT = LinuxCall.find("utimensat");
-    private static final MemorySegment RENAMEAT = LinuxCall.find("renameat");
-    private static final MemorySegment SYSCALL = LinuxCall.find("syscall");
     private static final int FCHMODAT2 = 452;
     private static final int AT_FDCWD = -100;
     private static final int AT_SYMLINK_NOFOLLOW = 0x100;
@@ -38,6 +36,10 @@ record TargetEntry(OpenDirectory directory, Path name) {
         return new TargetEntry(directory, other);
     }
 
+    private static byte[] bytes(final Path name) {
+        return name == null ? new byte[0] : RawPath.name(name);
+    }
+
     private LinkOption[] linkOptions() {
         return name == null ? new LinkOption[0] : new LinkOption[] {LinkOption.NOFOLLOW_LINKS};
     }
@@ -45,14 +47,14 @@ record TargetEntry(OpenDirectory directory, Path name) {
     /** Returns the attributes, or null if there is no such entry. */
     EntryState state() throws IOException {
         try {
-            return READERS.get().state(directory.descriptor(), name == null ? new byte[0] : RawPath.name(name), false);
+            return READERS.get().state(directory.descriptor(), bytes(name), false);
         } catch (final NoSuchFileException _) {
             return null;
         }
     }
 
     long mountId() throws IOException {
-        return READERS.get().mountId(directory.descriptor(), name == null ? new byte[0] : RawPath.name(name));
+        return READERS.get().mountId(directory.descriptor(), bytes(name));
     }
 
     EntryState existingState() throws IOException {
@@ -65,30 +67,17 @@ record TargetEntry(OpenDirectory directory, Path name) {
 
     /** Sets the modification time. The JDK loses times after 2262, and those before 1970 that have a fraction. */
     void setTime(final FileTime modified) throws IOException {
-        final LinuxCall linux = LinuxCall.get();
         final Instant time = modified.toInstant();
-        linux.struct()
-                .putLong(0, 0)
-                .putLong(8, UTIME_OMIT)
-                .putLong(16, time.getEpochSecond())
-                .putLong(24, time.getNano());
-        LinuxCall.require(
-                name == null
-                        ? linux.call(
-                                UTIMENSAT, AT_FDCWD, linux.text(0, RawPath.bytes(place())), linux.structAddress(), 0, 0)
-                        : linux.call(
-                                UTIMENSAT,
-                                directory.descriptor(),
-                                linux.name(0, name),
-                                linux.structAddress(),
-                                AT_SYMLINK_NOFOLLOW,
-                                0));
+        final MemorySegment times = MemorySegment.ofArray(new long[] {0, UTIME_OMIT, time.getEpochSecond(), time.getNano()});
+        final int result = name == null
+                ? LibC.call("utimensat", AT_FDCWD, RawPath.bytes(place()), times, 0)
+                : LibC.call("utimensat", directory.descriptor(), bytes(name), times, AT_SYMLINK_NOFOLLOW);
+        LibC.require(result, null);
     }
 
     /** Sets the mode of a file. Fails for a symbolic link. */
     void setMode(final int mode) throws IOException {
-        final LinuxCall linux = LinuxCall.get();
-        if (linux.call(SYSCALL, FCHMODAT2, directory.descriptor(), linux.name(0, name), mode, AT_SYMLINK_NOFOLLOW)
+        if (LibC.call("syscall", FCHMODAT2, directory.descriptor(), bytes(name), mode, AT_SYMLINK_NOFOLLOW)
                 < 0) {
             OpenDirectory.setMode(place(), mode); // Linux has that call since 6.6
         }
@@ -113,14 +102,8 @@ record TargetEntry(OpenDirectory directory, Path name) {
 
     /** Renames the entry. It replaces another one atomically, unless that is a directory. */
     void renameTo(final Path other) throws IOException {
-        final LinuxCall linux = LinuxCall.get();
-        LinuxCall.require(linux.call(
-                RENAMEAT,
-                directory.descriptor(),
-                linux.name(0, name),
-                directory.descriptor(),
-                linux.name(1, other),
-                0));
+        final int descriptor = directory.descriptor();
+        LibC.require(LibC.call("renameat", descriptor, bytes(name), descriptor, bytes(other)), null);
     }
 
     /** Opens a regular file, or returns null if that fails. */

@@ -7,6 +7,7 @@ import static io.venation.file.EntryStates.isLink;
 import static io.venation.file.EntryStates.isSameFile;
 
 import io.venation.file.internal.CopiedModes;
+import io.venation.store.internal.LibC;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -137,7 +138,7 @@ final class TargetFinisher implements AutoCloseable {
         try {
             SymbolicLink.create(temporary.place(), entry.text);
         } catch (final IOException e) { // rclone has no links and returns EIO, which would end the copy
-            throw FileCommitter.reason(e).contains(SystemCall.text(EIO)) && !Volumes.isLocal(link.directory())
+            throw FileCommitter.reason(e).contains(LibC.text(EIO)) && !Volumes.isLocal(link.directory())
                     ? new KindConflict("is a symbolic link, which this file system cannot create")
                     : e;
         }

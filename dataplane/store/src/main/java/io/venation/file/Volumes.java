@@ -1,8 +1,8 @@
 package io.venation.file;
 
+import io.venation.store.internal.LibC;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -12,11 +12,7 @@ import java.util.Set;
  * the data of other programs. One thread.
  */
 final class Volumes implements AutoCloseable {
-    private static final MemorySegment OPENAT = LinuxCall.find("openat");
-    private static final MemorySegment FSTATFS = LinuxCall.find("fstatfs");
-    private static final MemorySegment SYNCFS = LinuxCall.find("syncfs");
-    private static final MemorySegment CLOSE = LinuxCall.find("close");
-    private static final int O_CLOEXEC = 02000000;
+    static final int STATFS_WORD_COUNT = 32;
     private static final int EBADF = 9;
     private static final int SINGLE_COUNT = 64;
     /** ext4, XFS, Btrfs, F2FS, tmpfs and overlayfs. On others, such as FUSE, syncfs can promise less than fsync. */
@@ -37,14 +33,14 @@ final class Volumes implements AutoCloseable {
         /** A failure is permanent, because the kernel reports it once, and it can concern a file of a later batch. */
         synchronized void sync() throws IOException {
             if (result == 0) {
-                result = LinuxCall.get().call(SYNCFS, descriptor, 0, 0, 0, 0);
+                result = LibC.call("syncfs", descriptor);
             }
-            LinuxCall.require(result);
+            LibC.require(result, null);
         }
 
         private synchronized void close() {
             result = -EBADF;
-            LinuxCall.get().call(CLOSE, descriptor, 0, 0, 0, 0);
+            LibC.call("close", descriptor);
         }
     }
 
@@ -68,17 +64,15 @@ final class Volumes implements AutoCloseable {
 
     /** Returns whether a directory is on one of the usual file systems of Linux. */
     static boolean isLocal(final OpenDirectory directory) {
-        final LinuxCall linux = LinuxCall.get();
-        return linux.call(FSTATFS, directory.descriptor(), linux.structAddress(), 0, 0, 0) >= 0
-                && TYPES.contains(linux.struct().getLong(0));
+        final long[] statfs = new long[STATFS_WORD_COUNT];
+        return LibC.call("fstatfs", directory.descriptor(), MemorySegment.ofArray(statfs)) >= 0 && TYPES.contains(statfs[0]);
     }
 
     private static Volume open(final OpenDirectory directory) {
         if (!isLocal(directory)) {
             return null;
         }
-        final LinuxCall linux = LinuxCall.get();
-        final int descriptor = linux.call(OPENAT, directory.descriptor(), linux.name(0, Path.of(".")), O_CLOEXEC, 0, 0);
+        final int descriptor = LibC.call("openat", directory.descriptor(), new byte[] {'.'}, LibC.O_CLOEXEC);
         return descriptor < 0 ? null : new Volume(descriptor);
     }
 

@@ -1,7 +1,7 @@
 package io.venation.file;
 
+import io.venation.store.internal.LibC;
 import java.io.IOException;
-import java.lang.foreign.MemorySegment;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 
@@ -10,10 +10,6 @@ import java.nio.charset.StandardCharsets;
  * So after this, equal times mean equal contents. One thread.
  */
 final class Writeback {
-    private static final MemorySegment OPEN = LinuxCall.find("open");
-    private static final MemorySegment CLOSE = LinuxCall.find("close");
-    private static final MemorySegment SYNC_FILE_RANGE = LinuxCall.find("sync_file_range");
-    private static final int O_CLOEXEC = 02000000;
     /** The kernel would skip a page that became dirty again during an earlier write. */
     private static final int WAIT_BEFORE = 1;
 
@@ -43,14 +39,13 @@ final class Writeback {
     }
 
     private boolean tryStart(final int descriptor) {
-        final LinuxCall linux = LinuxCall.get();
         final byte[] place = SourceCalls.place(descriptor).getBytes(StandardCharsets.US_ASCII);
-        final int file = linux.call(OPEN, linux.text(0, place), O_CLOEXEC, 0, 0, 0);
+        final int file = LibC.call("open", place, LibC.O_CLOEXEC);
         if (file < 0) {
             return false;
         }
-        final int result = linux.call(SYNC_FILE_RANGE, file, position, STEP_LENGTH, WAIT_BEFORE | WRITE, 0);
-        linux.call(CLOSE, file, 0, 0, 0, 0);
+        final int result = LibC.call("sync_file_range", file, position, STEP_LENGTH, WAIT_BEFORE | WRITE);
+        LibC.call("close", file);
         return result == 0;
     }
 

@@ -1,10 +1,7 @@
 package io.venation.host;
 
+import io.venation.store.internal.LibC;
 import java.io.IOException;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -75,19 +72,8 @@ public final class LowPriority {
         }
     }
 
-    /** Returns 0, or -1 if the thread has ended or the system does not allow the call. */
+    /** Returns 0, or −errno if the thread has ended or the system does not allow the call. */
     private static int set(final int threadId, final int niceness) {
-        final Linker linker = Linker.nativeLinker();
-        final MethodHandle setPriority = linker.downcallHandle(
-                linker.defaultLookup().findOrThrow("setpriority"),
-                FunctionDescriptor.of(
-                        ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
-        try {
-            return (int) setPriority.invokeExact(PRIO_PROCESS, threadId, niceness);
-        } catch (final RuntimeException | Error e) {
-            throw e;
-        } catch (final Throwable e) {
-            throw new AssertionError(e);
-        }
+        return LibC.call("setpriority", PRIO_PROCESS, threadId, niceness);
     }
 }

@@ -1,11 +1,6 @@
 package io.venation.store.internal;
 
 import java.io.IOException;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.nio.charset.Charset;
 import java.nio.file.FileSystemException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,19 +46,7 @@ public enum SystemError {
     /** Returns null if the C library cannot be called, for example because the process can open no more files. */
     private String translation() {
         try {
-            final Linker linker = Linker.nativeLinker();
-            final MemorySegment address = (MemorySegment) linker.downcallHandle(
-                            linker.defaultLookup().findOrThrow("strerror"),
-                            FunctionDescriptor.of(ValueLayout.ADDRESS, ValueLayout.JAVA_INT))
-                    .invokeExact(number);
-            final MemorySegment text = address.reinterpret(Integer.MAX_VALUE);
-            int length = 0;
-            while (text.get(ValueLayout.JAVA_BYTE, length) != 0) { // getString supports only a few encodings
-                length++;
-            }
-            return new String(
-                    text.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE),
-                    Charset.forName(System.getProperty("native.encoding")));
+            return LibC.text(number);
         } catch (final Throwable _) {
             return null; // the caller reports the original error
         }
