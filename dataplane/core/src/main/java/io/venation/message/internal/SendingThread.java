@@ -1,5 +1,6 @@
 package io.venation.message.internal;
 
+import io.venation.internal.WakingThread;
 import java.util.Arrays;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.ErrorHandler;
@@ -15,13 +16,12 @@ public final class SendingThread implements AutoCloseable {
     private static final int NAP_COUNT = 8;
     private static final long RETRY_NS = 1_000_000;
 
-    private final Thread thread;
+    private final WakingThread thread;
     private final ErrorHandler errorHandler;
     private final boolean isInvoked;
     private volatile MessageSender[] senders = {};
     private long claimPatienceNs = Long.MAX_VALUE;
     private volatile boolean needsWaking;
-    private volatile boolean isClosed;
 
     /** Prepares a daemon thread, which starts with the first sender. The handler gets the errors of outlets. */
     public SendingThread(final String name, final ErrorHandler errorHandler) {
@@ -32,7 +32,7 @@ public final class SendingThread implements AutoCloseable {
     public SendingThread(final String name, final ErrorHandler errorHandler, final boolean isInvoked) {
         this.errorHandler = errorHandler;
         this.isInvoked = isInvoked;
-        thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
+        thread = new WakingThread(name, this::run);
     }
 
     /** Creates a sender that this thread serves. */
@@ -42,7 +42,7 @@ public final class SendingThread implements AutoCloseable {
         final MessageSender[] more = Arrays.copyOf(senders, senders.length + 1);
         more[more.length - 1] = sender;
         senders = more;
-        if (!isInvoked && thread.getState() == Thread.State.NEW) {
+        if (!isInvoked) {
             thread.start();
         }
         return sender;
@@ -56,14 +56,14 @@ public final class SendingThread implements AutoCloseable {
     private void wake() {
         if (needsWaking) {
             needsWaking = false;
-            LockSupport.unpark(thread);
+            thread.wake();
         }
     }
 
     private void run() {
         int napsLeft = 0;
         boolean hasWorked = false;
-        while (!isClosed) {
+        while (!thread.isClosed()) {
             if (doWork() > 0) {
                 napsLeft = hasWorked ? NAP_COUNT : 1;
                 hasWorked = true;
@@ -116,7 +116,7 @@ public final class SendingThread implements AutoCloseable {
             }
             if (mustRetry) {
                 LockSupport.parkNanos(RETRY_NS);
-            } else if (!isClosed) {
+            } else if (!thread.isClosed()) {
                 LockSupport.park();
             }
             return true;
@@ -128,18 +128,6 @@ public final class SendingThread implements AutoCloseable {
     /** Ends the thread, and waits for it even if the caller is interrupted. Messages that are still queued stay in their senders. */
     @Override
     public void close() {
-        isClosed = true;
-        LockSupport.unpark(thread);
-        boolean isInterrupted = false;
-        while (thread.isAlive() && !thread.equals(Thread.currentThread())) {
-            try {
-                thread.join();
-            } catch (final InterruptedException e) {
-                isInterrupted = true;
-            }
-        }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
-        }
+        thread.close();
     }
 }

@@ -1,6 +1,6 @@
 package io.venation.link.internal.write;
 
-import java.util.concurrent.CompletableFuture;
+import io.venation.internal.WakingThread;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.ErrorHandler;
@@ -10,10 +10,9 @@ public final class CommitThread implements AutoCloseable {
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final ErrorHandler errorHandler;
-    private volatile Thread thread;
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final WakingThread thread = new WakingThread("venation-link-commit", this::run);
+    private JournalWriter writer;
     private volatile boolean hasWork;
-    private volatile boolean isClosed;
 
     /** Prepares a daemon thread. It ends after an unexpected error, which it passes to the handler. */
     public CommitThread(final ErrorHandler errorHandler) {
@@ -21,36 +20,33 @@ public final class CommitThread implements AutoCloseable {
     }
 
     public void start(final JournalWriter writer) {
-        thread = Thread.ofPlatform().name("venation-link-commit").daemon().start(() -> run(writer));
+        this.writer = writer;
+        thread.start();
     }
 
     /** Requests another turn. Any thread. */
     public void wake() {
         hasWork = true;
-        LockSupport.unpark(thread);
+        thread.wake();
     }
 
-    private void run(final JournalWriter writer) {
+    private void run() {
         try {
             do {
                 hasWork = false;
                 writer.commit();
-                if (!hasWork && !isClosed) {
+                if (!hasWork && !thread.isClosed()) {
                     LockSupport.parkNanos(IDLE_NS);
                 }
-            } while (!isClosed);
+            } while (!thread.isClosed());
         } catch (final RuntimeException | Error e) {
             errorHandler.onError(e);
-        } finally {
-            ended.complete(null);
         }
     }
 
     /** Waits for the last turn, even if the caller is interrupted. */
     @Override
     public void close() {
-        isClosed = true;
-        LockSupport.unpark(thread);
-        ended.join();
+        thread.close();
     }
 }

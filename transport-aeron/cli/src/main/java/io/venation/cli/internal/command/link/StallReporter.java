@@ -1,5 +1,6 @@
 package io.venation.cli.internal.command.link;
 
+import io.venation.internal.WakingThread;
 import io.venation.journal.JournalControl;
 import io.venation.link.Acknowledgement;
 import io.venation.link.SiteStatus;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -25,13 +25,10 @@ final class StallReporter implements AutoCloseable {
     private final Path directory;
     private final int siteCount;
     private final Consumer<String> output;
-    private final Thread thread =
-            Thread.ofPlatform().name("venation-link-stalls").daemon().unstarted(this::run);
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final WakingThread thread = new WakingThread("venation-link-stalls", this::run);
     /** The reasons that were reported since the last acknowledgement. */
     private final Set<String> reported = new HashSet<>();
 
-    private volatile boolean isClosed;
     private long checkedPosition = -1;
     private int waitingChecks;
 
@@ -53,24 +50,20 @@ final class StallReporter implements AutoCloseable {
     }
 
     private void run() {
-        try {
-            while (pause()) {
-                try (JournalControl control = JournalControl.open(directory)) {
-                    do {
-                        check(control);
-                    } while (pause());
-                } catch (final IOException e) {
-                    // the writer is still creating or repairing the journal, or it reports the same error
-                }
+        while (pause()) {
+            try (JournalControl control = JournalControl.open(directory)) {
+                do {
+                    check(control);
+                } while (pause());
+            } catch (final IOException e) {
+                // the writer is still creating or repairing the journal, or it reports the same error
             }
-        } finally {
-            ended.complete(null);
         }
     }
 
     private boolean pause() {
         LockSupport.parkNanos(INTERVAL_NS);
-        return !isClosed;
+        return !thread.isClosed();
     }
 
     /** Reports each reason once, unless enough sites acknowledge the frames. */
@@ -127,8 +120,6 @@ final class StallReporter implements AutoCloseable {
 
     @Override
     public void close() {
-        isClosed = true;
-        LockSupport.unpark(thread);
-        ended.join();
+        thread.close();
     }
 }

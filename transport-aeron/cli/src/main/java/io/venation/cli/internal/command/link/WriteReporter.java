@@ -2,13 +2,13 @@ package io.venation.cli.internal.command.link;
 
 import io.venation.cli.Json;
 import io.venation.cli.internal.option.StorageCommand;
+import io.venation.internal.WakingThread;
 import io.venation.link.LinkMessageWriter;
 import io.venation.seal.ResultCode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
 /** Prints the acknowledgements and disk errors of a writer. It has its own thread, because the command can be waiting for input. */
@@ -19,12 +19,9 @@ final class WriteReporter implements AutoCloseable {
     private final Path directory;
     private final LinkMessageWriter writer;
     private final boolean printsAcknowledged;
-    private final Thread thread =
-            Thread.ofPlatform().name("venation-link-report").daemon().unstarted(this::run);
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final WakingThread thread = new WakingThread("venation-link-report", this::run);
     private volatile long offeredTicket;
     private volatile RuntimeException failure;
-    private volatile boolean isClosed;
     private long printedCount = -1;
     private long printedState;
 
@@ -56,14 +53,14 @@ final class WriteReporter implements AutoCloseable {
         }
         if (printsAcknowledged) {
             offeredTicket = ticket;
-            LockSupport.unpark(thread);
+            thread.wake();
         }
     }
 
     private void run() {
         try {
             long printedTicket = 0;
-            while (!isClosed) {
+            while (!thread.isClosed()) {
                 final long ticket = offeredTicket;
                 if (ticket == printedTicket) {
                     LockSupport.parkNanos(INTERVAL.toNanos());
@@ -77,15 +74,13 @@ final class WriteReporter implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (final RuntimeException e) {
             failure = e;
-        } finally {
-            ended.complete(null);
         }
     }
 
     private void printDiskState() {
         final long state =
                 writer.diskState() == 0 && writer.failure() != null ? ResultCode.DISK_FAILED : writer.diskState();
-        if (state < 0 && state != printedState && !isClosed && !writer.isClosed()) {
+        if (state < 0 && state != printedState && !thread.isClosed() && !writer.isClosed()) {
             command.console().error(diskText(directory, state));
         }
         printedState = state;
@@ -107,9 +102,7 @@ final class WriteReporter implements AutoCloseable {
     /** Ends the thread, and prints the last acknowledgement. Close the writer first. */
     @Override
     public void close() {
-        isClosed = true;
-        LockSupport.unpark(thread);
-        ended.join();
+        thread.close();
         printAcknowledged();
     }
 }

@@ -2,12 +2,12 @@ package io.venation.cli.internal.command.link;
 
 import io.venation.cli.CommandFailure;
 import io.venation.cli.internal.text.LinkStatusText;
+import io.venation.internal.WakingThread;
 import java.io.Closeable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -29,12 +29,9 @@ final class WriteWatch implements AutoCloseable {
     private final BooleanSupplier isStopped;
     private final BooleanSupplier isWaiting;
     private final LongSupplier acknowledged;
-    private final Thread thread =
-            Thread.ofPlatform().name("venation-link-watch").daemon().unstarted(this::run);
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final WakingThread thread = new WakingThread("venation-link-watch", this::run);
 
     private volatile boolean isTimedOut;
-    private volatile boolean isClosed;
 
     /** Starts to watch. The timeout can be null. Close this object before the writer. */
     WriteWatch(
@@ -52,27 +49,23 @@ final class WriteWatch implements AutoCloseable {
     }
 
     private void run() {
-        try {
-            long position = -1;
-            long advancedNs = System.nanoTime();
-            while (!isClosed && !hasEnded()) {
-                LockSupport.parkNanos(INTERVAL_NS);
-                if (timeout == null) {
-                    continue;
-                }
-                final long current = acknowledged.getAsLong();
-                if (current != position || !isWaiting.getAsBoolean()) {
-                    position = current;
-                    advancedNs = System.nanoTime();
-                } else {
-                    isTimedOut = System.nanoTime() - advancedNs >= timeout.toNanos();
-                }
+        long position = -1;
+        long advancedNs = System.nanoTime();
+        while (!thread.isClosed() && !hasEnded()) {
+            LockSupport.parkNanos(INTERVAL_NS);
+            if (timeout == null) {
+                continue;
             }
-            if (!isClosed) {
-                CloseHelper.quietClose(input);
+            final long current = acknowledged.getAsLong();
+            if (current != position || !isWaiting.getAsBoolean()) {
+                position = current;
+                advancedNs = System.nanoTime();
+            } else {
+                isTimedOut = System.nanoTime() - advancedNs >= timeout.toNanos();
             }
-        } finally {
-            ended.complete(null);
+        }
+        if (!thread.isClosed()) {
+            CloseHelper.quietClose(input);
         }
     }
 
@@ -126,8 +119,6 @@ final class WriteWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        isClosed = true;
-        LockSupport.unpark(thread);
-        ended.join();
+        thread.close();
     }
 }

@@ -1,0 +1,47 @@
+package io.venation.internal;
+
+import java.util.concurrent.locks.LockSupport;
+
+/** A daemon thread whose loop sleeps with {@link LockSupport}, and ends when it sees {@link #isClosed}. It is never interrupted. */
+public final class WakingThread implements AutoCloseable {
+    private final Thread thread;
+    private volatile boolean isClosed;
+
+    public WakingThread(final String name, final Runnable loop) {
+        thread = Thread.ofPlatform().name(name).daemon().unstarted(loop);
+    }
+
+    /** Starts the thread, unless it has started before. One caller at a time. */
+    public void start() {
+        if (thread.getState() == Thread.State.NEW) {
+            thread.start();
+        }
+    }
+
+    /** Ends the current or the next sleep. Any thread. */
+    public void wake() {
+        LockSupport.unpark(thread);
+    }
+
+    public boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Wakes the loop, and waits for its end even if the caller is interrupted. The loop itself does not wait. */
+    @Override
+    public void close() {
+        isClosed = true;
+        wake();
+        boolean isInterrupted = false;
+        while (thread.isAlive() && !thread.equals(Thread.currentThread())) {
+            try {
+                thread.join();
+            } catch (final InterruptedException e) {
+                isInterrupted = true;
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
