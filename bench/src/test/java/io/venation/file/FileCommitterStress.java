@@ -3,6 +3,9 @@ package io.venation.file;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 import static org.openjdk.jcstress.annotations.Expect.FORBIDDEN;
 
+import io.venation.file.internal.target.CopiedEntries;
+import io.venation.file.internal.target.DirectoryHandle;
+import io.venation.file.internal.target.TargetEntry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -36,8 +39,12 @@ public final class FileCommitterStress {
         private static FileSink gone() {
             try {
                 final Path folder = Files.createTempDirectory("venation-stress-");
+                final byte[] name = {'f'};
                 final FileSink sink =
-                        new FileSink(OpenDirectory.at(folder), Path.of("file"), Path.of("temporary"), 0, null);
+                        new FileSink(new CopiedEntries(folder, name, true, TargetOptions.refusing().settings), name, 0);
+                try (DirectoryHandle directory = DirectoryHandle.at(folder)) {
+                    sink.open(new TargetEntry(directory, Path.of("f")), null, Path.of("temporary"), null, null);
+                }
                 sink.discard();
                 Files.delete(folder);
                 return sink;

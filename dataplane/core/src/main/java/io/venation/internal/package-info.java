@@ -1,2 +1,2 @@
-/** Contains the handling of files that stores and keys share. It is not part of the API. */
+/** Contains the handling of files, memory and threads that the modules share. It is not part of the API. */
 package io.venation.internal;

@@ -28,6 +28,9 @@ public record EntryState(
         int linkCount,
         int uid,
         int gid) {
+    /** The longest time in which a file system gives two writes the same timestamp. */
+    static final long CLOCK_TICK_MS = 20;
+
     /** Types of entries. */
     public enum Type {
         /** A regular file. */
@@ -43,7 +46,7 @@ public record EntryState(
     /** Returns whether the entry was written so recently that another write could leave its times unchanged. */
     public boolean mayChangeUnseen() {
         // A time without a fraction is from a file system that counts in steps of one or two seconds.
-        return hasChangedWithin(FileState.CLOCK_TICK_MS + (changed.get(ChronoField.NANO_OF_SECOND) == 0 ? 2_000 : 0));
+        return hasChangedWithin(CLOCK_TICK_MS + (changed.get(ChronoField.NANO_OF_SECOND) == 0 ? 2_000 : 0));
     }
 
     boolean hasChangedWithin(final long durationMs) {

@@ -1,9 +1,9 @@
 package io.venation.file;
 
+import io.venation.file.internal.Failures;
+import io.venation.file.internal.target.RenameBatches;
+import io.venation.file.internal.target.Volumes;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.attribute.FileTime;
 import java.util.HashSet;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class FileCommitter implements AutoCloseable {
     private final AtomicInteger pending = new AtomicInteger();
     private final AtomicReference<FileTreeException> failure = new AtomicReference<>();
     private final AtomicInteger batched = new AtomicInteger();
-    private final RenameBatches batches = new RenameBatches();
+    private final RenameBatches<FileSink> batches = new RenameBatches<>();
     private final ExecutorService batchThread = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("venation-commit-batch").factory());
     private final Queue<FileSink> ended = new ConcurrentLinkedQueue<>();
@@ -65,7 +65,7 @@ public final class FileCommitter implements AutoCloseable {
                 }
             });
         } else if (seal(sink, mode, modified)
-                && batches.add(sink)) { // without fsync, this costs less than waking a thread
+                && batches.add(sink, sink.directory())) { // without fsync, this costs less than waking a thread
             batched.incrementAndGet();
             batchThread.execute(this::placeBatch);
         }
@@ -115,7 +115,7 @@ public final class FileCommitter implements AutoCloseable {
     }
 
     private void fail(final FileSink sink, final Throwable cause) {
-        failure.compareAndSet(null, new FileTreeException(sink.path(), cause));
+        failure.compareAndSet(null, Failures.at(sink.path(), cause));
         sink.discard();
     }
 
@@ -125,21 +125,13 @@ public final class FileCommitter implements AutoCloseable {
             try {
                 sink.force();
             } catch (final IOException e) {
-                failure.compareAndSet(null, new FileTreeException(sink.path(), e));
+                failure.compareAndSet(null, Failures.at(sink.path(), e));
             }
         });
     }
 
     public static String reason(final Throwable e) {
-        return switch (e) {
-            case FileTreeException failure -> failure.getMessage();
-            case AccessDeniedException ignored -> "Permission denied";
-            case NoSuchFileException ignored -> "No such file or directory";
-            case FileSystemException failure when failure.getReason() != null -> failure.getReason();
-            case FileSystemException failure ->
-                failure.getClass().getSimpleName().replace("Exception", "");
-            default -> e.getMessage() == null ? e.toString() : e.getMessage();
-        };
+        return Failures.reason(e);
     }
 
     /** Reports the files that have failed to the {@link TargetOptions} of their tree. Throws the first failure that ends the copy. */

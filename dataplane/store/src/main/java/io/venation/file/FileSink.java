@@ -1,11 +1,18 @@
 package io.venation.file;
 
-import static io.venation.file.EntryStates.hasOwner;
-import static io.venation.file.EntryStates.hasTime;
-import static io.venation.file.EntryStates.isDirectory;
-import static io.venation.file.EntryStates.isSameFile;
+import static io.venation.file.internal.target.EntryStates.hasOwner;
+import static io.venation.file.internal.target.EntryStates.hasTime;
+import static io.venation.file.internal.target.EntryStates.isDirectory;
+import static io.venation.file.internal.target.EntryStates.isSameFile;
 
 import io.venation.file.internal.CopiedModes;
+import io.venation.file.internal.target.CopiedEntries;
+import io.venation.file.internal.target.DirectoryHandle;
+import io.venation.file.internal.target.OldCopy;
+import io.venation.file.internal.target.SparseWriter;
+import io.venation.file.internal.target.TargetEntry;
+import io.venation.file.internal.target.TemporaryRecord;
+import io.venation.file.internal.target.Volumes;
 import io.venation.frame.LatticeFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,23 +67,6 @@ public final class FileSink {
         this.length = length;
     }
 
-    /** Creates a sink for a new file that belongs to no tree. It closes the directory. */
-    FileSink(
-            final OpenDirectory directory,
-            final Path name,
-            final Path temporary,
-            final long length,
-            final SourceMark origin)
-            throws IOException {
-        this(
-                new CopiedEntries(directory.path(), RawPath.name(name), true, TargetOptions.refusing()),
-                RawPath.name(name),
-                length);
-        try (directory) {
-            open(new TargetEntry(directory, name), null, temporary, origin, null);
-        }
-    }
-
     /**
      * Opens the existing file, or creates the temporary one.
      *
@@ -105,7 +95,7 @@ public final class FileSink {
     }
 
     private void create() throws IOException {
-        channel = TemporaryFiles.create(temporary.place());
+        channel = TemporaryRecord.create(temporary.place());
         writer = new SparseWriter(channel);
     }
 
@@ -158,7 +148,6 @@ public final class FileSink {
      * @throws IOException if the write fails.
      */
     public void write(final ByteBuffer[] payloads, final int count) throws IOException {
-
         for (int i = 0; i < count; i++) {
             add(payloads[i].limit(payloads[i].position() + (int) Math.min(LatticeFrame.LENGTH, remainingBytes())));
         }
@@ -256,7 +245,7 @@ public final class FileSink {
         return volume;
     }
 
-    OpenDirectory directory() {
+    DirectoryHandle directory() {
         return temporary.directory();
     }
 
@@ -381,7 +370,7 @@ public final class FileSink {
                 Files.deleteIfExists(temporary.place());
             }
         } catch (final IOException e) {
-            // the disk can fail again; TemporaryFiles.removeAbandoned removes the file later
+            // the disk can fail again; TemporaryRecord.removeAbandoned removes the file later
         } finally {
             temporary.directory().close();
         }

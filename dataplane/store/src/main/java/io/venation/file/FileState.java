@@ -1,5 +1,6 @@
 package io.venation.file;
 
+import io.venation.file.internal.source.AccessControlList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -21,8 +22,6 @@ import java.util.Map;
 public record FileState(long size, int mode, Instant modified, FileTime changed, long inode) {
     private static final boolean IS_LINUX = "Linux".equals(System.getProperty("os.name"));
     private static final String ATTRIBUTES = "unix:size,lastModifiedTime,ctime,ino,mode";
-    /** The longest time in which a file system gives two writes the same timestamp. */
-    static final long CLOCK_TICK_MS = 20;
 
     public static FileState of(final Path path, final LinkOption... options) throws IOException {
         final Map<String, Object> attributes = Files.readAttributes(path, ATTRIBUTES, options);
@@ -45,6 +44,6 @@ public record FileState(long size, int mode, Instant modified, FileTime changed,
      */
     public boolean mayChangeUnseen() {
         final long ageMs = System.currentTimeMillis() - changed.toMillis();
-        return ageMs >= 0 && ageMs < CLOCK_TICK_MS;
+        return ageMs >= 0 && ageMs < EntryState.CLOCK_TICK_MS;
     }
 }

@@ -1,7 +1,5 @@
 package io.venation.file;
 
-import java.nio.file.Path;
-
 /** Reports that a file tree cannot be read or written. The message is one line for the user. */
 public final class FileTreeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -23,10 +21,5 @@ public final class FileTreeException extends RuntimeException {
      */
     public FileTreeException(final String message, final Throwable cause) {
         super(message, cause);
-    }
-
-    /** Reports a path and the reason why an operation on it has failed. */
-    FileTreeException(final Path path, final Throwable cause) {
-        this(RawPath.printable(path) + ": " + FileCommitter.reason(cause), cause);
     }
 }

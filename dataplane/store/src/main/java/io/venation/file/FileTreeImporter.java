@@ -1,6 +1,7 @@
 package io.venation.file;
 
 import io.venation.file.internal.CopiedModes;
+import io.venation.file.internal.Failures;
 import io.venation.object.ByteName;
 import io.venation.object.DirectoryEntry;
 import io.venation.object.DirectoryWriter;
@@ -180,7 +181,7 @@ public final class FileTreeImporter {
             }
         } catch (final IOException e) {
             final Path where = walk.path() == null ? source : walk.path();
-            throw new FileTreeException(where, e);
+            throw Failures.at(where, e);
         }
         progress.accept(byteCount); // also while a large file gets its checksum, so that the caller can cancel
         return root == null;

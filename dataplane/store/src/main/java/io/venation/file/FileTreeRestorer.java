@@ -1,6 +1,11 @@
 package io.venation.file;
 
 import io.venation.file.internal.CopiedModes;
+import io.venation.file.internal.Failures;
+import io.venation.file.internal.PathBytes;
+import io.venation.file.internal.target.DirectoryHandle;
+import io.venation.file.internal.target.FileTreeCheck;
+import io.venation.file.internal.target.TemporaryRecord;
 import io.venation.frame.LatticeFrame;
 import io.venation.object.DirectoryEntry;
 import io.venation.object.DirectoryLimits;
@@ -135,7 +140,7 @@ public final class FileTreeRestorer {
      * @throws io.venation.object.ObjectDamageException if a frame is missing or damaged; the target is then unchanged.
      */
     public Restored restoreFile(final Digest root, final OptionalInt mode, final Path target) {
-        TemporaryFiles.removeAbandoned(target.getParent());
+        TemporaryRecord.removeAbandoned(target.getParent());
         return restore(target.getParent(), RawPath.name(target), true, (tree, committer) -> {
             files.open(root);
             writeFile(
@@ -228,9 +233,9 @@ public final class FileTreeRestorer {
 
     /** Removes temporary files, and returns whether the target has entries. They must be from a restore of the same root. */
     private static boolean prepareTarget(final Path target, final SourceMark origin) {
-        TemporaryFiles.removeAbandoned(target);
+        TemporaryRecord.removeAbandoned(target);
         try {
-            final boolean hasEntries = !SourceMark.isEmpty(target);
+            final boolean hasEntries = !DirectoryHandle.isEmpty(target);
             if (hasEntries && !origin.isMarked(target)) {
                 throw new FileTreeException(RawPath.printable(target)
                         + ": is not empty, and its files would mix with the restored ones: choose a new directory");
@@ -239,7 +244,7 @@ public final class FileTreeRestorer {
         } catch (final NoSuchFileException e) {
             return false; // the restore creates it
         } catch (final IOException e) {
-            throw new FileTreeException(target, e);
+            throw Failures.at(target, e);
         }
     }
 
@@ -262,13 +267,13 @@ public final class FileTreeRestorer {
             }
             return new Restored(byteCount - tree.droppedBytes(), fileCount - tree.droppedCount());
         } catch (final IOException e) {
-            throw new FileTreeException(folder, e);
+            throw Failures.at(folder, e);
         }
     }
 
     private void onFailure(final byte[] relative, final FileTreeException failure) {
         isComplete = false;
-        omitted.fail(relative, FileCommitter.reason(failure.getCause()));
+        omitted.fail(relative, Failures.reason(failure.getCause()));
     }
 
     private void finish(final TargetFileTree tree, final FileCommitter committer) throws IOException {
@@ -291,7 +296,7 @@ public final class FileTreeRestorer {
     private void step(
             final TargetFileTree tree, final FileCommitter committer, final Level level, final DirectoryEntry entry)
             throws IOException {
-        final byte[] path = RawPath.below(level.path, entry.name().bytes());
+        final byte[] path = PathBytes.below(level.path, entry.name().bytes());
         if (isResumed) {
             requireUnchanged(tree, path, entry);
         }

@@ -1,5 +1,6 @@
 package io.venation.file;
 
+import io.venation.file.internal.Failures;
 import io.venation.frame.LatticeFrame;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ public record FileTreeScan(long bytes, long files) {
             }
         } catch (final IOException e) {
             final Path where = walk.path() == null ? source : walk.path();
-            throw new FileTreeException(where, e);
+            throw Failures.at(where, e);
         }
         return new FileTreeScan(bytes, files);
     }

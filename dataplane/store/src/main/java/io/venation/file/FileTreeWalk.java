@@ -1,5 +1,10 @@
 package io.venation.file;
 
+import io.venation.file.internal.Failures;
+import io.venation.file.internal.PathBytes;
+import io.venation.file.internal.SourceCalls;
+import io.venation.file.internal.source.AccessControlList;
+import io.venation.file.internal.source.FileChanged;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -44,8 +49,8 @@ public final class FileTreeWalk implements AutoCloseable {
     private static final int PAUSE_LIMIT = 40;
 
     private static final String SPECIAL = "is a FIFO, socket or device";
-    private static final Pattern TEMPORARY_NAME = Pattern.compile(Pattern.quote(TemporaryFiles.PREFIX)
-            + "([0-9a-f]{16}-(record|index[0-9]*|[0-9]+\\.part.*)|doctor-[0-9]{9,})");
+    private static final Pattern TEMPORARY_NAME = Pattern.compile(
+            Pattern.quote(PathBytes.PREFIX) + "([0-9a-f]{16}-(record|index[0-9]*|[0-9]+\\.part.*)|doctor-[0-9]{9,})");
 
     private record Level(
             int descriptor, byte[] name, byte[] relative, EntryState state, int mode, Deque<byte[]> names) {}
@@ -119,7 +124,7 @@ public final class FileTreeWalk implements AutoCloseable {
 
     private boolean advance() throws IOException {
         if (relative == null) {
-            moveTo(RawPath.bytes(root.toAbsolutePath()), new byte[0]);
+            moveTo(PathBytes.bytes(root.toAbsolutePath()), new byte[0]);
             isVisitDue = true;
         } else if (kind == Kind.DIRECTORY_END && !levels.isEmpty()) {
             calls.close(levels.pop().descriptor);
@@ -139,7 +144,7 @@ public final class FileTreeWalk implements AutoCloseable {
             final byte[] next = level.names.remove();
             final byte[] previous = relative;
             parent = level.descriptor;
-            moveTo(next, RawPath.below(level.relative, next));
+            moveTo(next, PathBytes.below(level.relative, next));
             isVisitDue = !Arrays.equals(relative, previous); // a changing directory can list a name twice
         }
         return true;
@@ -179,7 +184,7 @@ public final class FileTreeWalk implements AutoCloseable {
     /** Returns the path of the entry, for messages. {@link #relative} is faster. */
     public Path path() {
         if (path == null && relative != null) {
-            path = RawPath.resolve(root, relative);
+            path = PathBytes.resolve(root, relative);
         }
         return path;
     }
@@ -192,7 +197,7 @@ public final class FileTreeWalk implements AutoCloseable {
         if (kind == Kind.DIRECTORY_END) {
             return Path.of(SourceCalls.place(levels.element().descriptor));
         }
-        return isRoot() ? root : RawPath.resolve(Path.of(SourceCalls.place(parent)), name);
+        return isRoot() ? root : PathBytes.resolve(Path.of(SourceCalls.place(parent)), name);
     }
 
     /** Returns the attributes of the entry. A walk with options reads them now, so prefer {@link #state} there. */
@@ -255,8 +260,8 @@ public final class FileTreeWalk implements AutoCloseable {
         }
         isVisitDue = !isLast;
         if (isLast) {
-            omitted.fail(relative, FileCommitter.reason(failure));
-            if (failure instanceof LiveFile.Changed || failure instanceof NoSuchFileException) {
+            omitted.fail(relative, Failures.reason(failure));
+            if (failure instanceof FileChanged || failure instanceof NoSuchFileException) {
                 onBusy.accept(relative);
             }
         } else if (pauseCount < PAUSE_LIMIT && !(failure instanceof AccessDeniedException)) {
@@ -326,11 +331,11 @@ public final class FileTreeWalk implements AutoCloseable {
         if (isExcludedFile && options.excludes().excludes(relative, true)) {
             return false; // it need not be readable
         }
-        final boolean isReserved = RawPath.isReserved(name, 0, name.length);
+        final boolean isReserved = PathBytes.isReserved(name, 0, name.length);
         if (isReserved
                 && TEMPORARY_NAME.matcher(RawPath.printable(name)).matches()
                 && !Files.isDirectory(
-                        RawPath.resolve(Path.of(SourceCalls.place(parent)), name), LinkOption.NOFOLLOW_LINKS)) {
+                        PathBytes.resolve(Path.of(SourceCalls.place(parent)), name), LinkOption.NOFOLLOW_LINKS)) {
             return false;
         }
         state = calls.state(parent, name, false);
@@ -339,7 +344,7 @@ public final class FileTreeWalk implements AutoCloseable {
         }
         if (isReserved || relative.length > RawPath.LENGTH_LIMIT) {
             final String reason = isReserved
-                    ? "names that begin with " + TemporaryFiles.PREFIX
+                    ? "names that begin with " + PathBytes.PREFIX
                             + " are reserved for temporary files: remove or rename it"
                     : "the path is longer than " + RawPath.LENGTH_LIMIT + " bytes: shorten it";
             requireOmissible(reason);

@@ -1,5 +1,11 @@
 package io.venation.file;
 
+import io.venation.file.internal.Failures;
+import io.venation.file.internal.SourceCalls;
+import io.venation.file.internal.source.AccessControlList;
+import io.venation.file.internal.source.FileChanged;
+import io.venation.file.internal.source.PrefixChecksum;
+import io.venation.file.internal.source.Writeback;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -40,7 +46,7 @@ public final class LiveFile implements ScatteringByteChannel {
     }
 
     private static final long RECENT_MS = 1_000;
-    private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(FileState.CLOCK_TICK_MS);
+    private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(EntryState.CLOCK_TICK_MS);
     /** How long a file is watched that has grown or failed. Its writer may be in the middle of rewriting it. */
     private static final long WATCH_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -140,7 +146,7 @@ public final class LiveFile implements ScatteringByteChannel {
         try {
             final long count = readSome(targets, offset, length);
             if (count < 0) {
-                throw new Changed();
+                throw new FileChanged();
             }
             position += count;
             if (position % CHECK_LENGTH < count) {
@@ -266,7 +272,7 @@ public final class LiveFile implements ScatteringByteChannel {
             // An append sets the times before the size, so a file that has grown before can show new times alone.
             final boolean mayGrow = now.size() > latest.size() || (now.size() == latest.size() && hasGrown);
             if (walk.isStrict() || !hasChecksum || !mayGrow || now.mode() != state.mode()) {
-                throw new Changed();
+                throw new FileChanged();
             }
             latest = now;
             hasGrown = true;
@@ -275,9 +281,9 @@ public final class LiveFile implements ScatteringByteChannel {
         return now;
     }
 
-    private void requireChecksum() throws Changed {
+    private void requireChecksum() throws FileChanged {
         if (hasChecksum && checksum.reset() != expectedChecksum) {
-            throw new Changed();
+            throw new FileChanged();
         }
     }
 
@@ -286,23 +292,23 @@ public final class LiveFile implements ScatteringByteChannel {
         if (position == 0
                 && channel.read(ByteBuffer.allocate(1)) > 0
                 && checkState().size() == 0) {
-            throw new Changed();
+            throw new FileChanged();
         }
     }
 
     private Status discard(final IOException cause) {
         close();
         if (cause instanceof ClosedChannelException) { // the thread is interrupted, which is no fault of the file
-            throw new FileTreeException(walk.path(), cause);
+            throw Failures.at(walk.path(), cause);
         }
         try {
             walk.retry(cause);
             return Status.DISCARD;
-        } catch (final Changed e) {
+        } catch (final FileChanged e) {
             throw new FileTreeException(
                     RawPath.printable(walk.path()) + " " + e.getMessage() + ": try again when it no longer changes", e);
         } catch (final IOException e) {
-            throw new FileTreeException(walk.path(), e);
+            throw Failures.at(walk.path(), e);
         }
     }
 
@@ -318,15 +324,6 @@ public final class LiveFile implements ScatteringByteChannel {
             CloseHelper.quietClose(channel);
             walk.calls().close(descriptor);
             descriptor = -1;
-        }
-    }
-
-    /** Reports that a file has changed in a way that can tear its copy. */
-    static final class Changed extends IOException {
-        private static final long serialVersionUID = 1L;
-
-        Changed() {
-            super("changed while it was read");
         }
     }
 }

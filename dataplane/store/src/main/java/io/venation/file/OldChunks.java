@@ -1,5 +1,6 @@
 package io.venation.file;
 
+import io.venation.file.internal.target.OldCopy;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
 import io.venation.hashing.DigestAlgorithm;

@@ -1,5 +1,6 @@
 package io.venation.file;
 
+import io.venation.file.internal.Failures;
 import io.venation.frame.PrintableText;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -52,7 +53,7 @@ public final class OmittedEntries {
     public synchronized void fail(final byte[] relative, final String reason) {
         failedCount++;
         final Entry entry = new Entry(text(relative), reason);
-        if (SurplusEntries.isReason(reason)) {
+        if (Failures.concernsDeletion(reason)) {
             failedDeletionCount++;
             add(failed, entry.path().equals(".") ? "not deleted" : "not deleted: " + entry.path(), entry);
         } else {

@@ -1,8 +1,8 @@
 package io.venation.file;
 
+import io.venation.file.internal.target.DirectoryHandle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -30,11 +30,11 @@ public record SourceMark(byte[] source, boolean overwrites) {
      * @throws FileTreeException if it is refused.
      */
     void require(final Path place, final Path path) throws IOException {
-        final BasicFileAttributes there = OpenDirectory.attributes(place);
+        final BasicFileAttributes there = DirectoryHandle.attributes(place);
         if (!overwrites
                 && there != null
                 && !isMarked(place)
-                && !(there.isDirectory() && isEmpty(place) && !hasMark(place))) {
+                && !(there.isDirectory() && DirectoryHandle.isEmpty(place) && !hasMark(place))) {
             throw new FileTreeException(RawPath.printable(path)
                     + " is there already and was not sent from this source: send with --as NAME to choose another name,"
                     + " or with --overwrite to replace it");
@@ -48,12 +48,6 @@ public record SourceMark(byte[] source, boolean overwrites) {
             return view != null && view.list().contains(ATTRIBUTE);
         } catch (final IOException e) {
             return false; // the file system has no such attributes
-        }
-    }
-
-    static boolean isEmpty(final Path directory) throws IOException {
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
-            return !entries.iterator().hasNext();
         }
     }
 

@@ -1,5 +1,7 @@
 package io.venation.file;
 
+import io.venation.file.internal.PathBytes;
+import io.venation.file.internal.target.DeletionGuard;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -73,7 +75,7 @@ public final class SourcePaths {
                 throw new FileTreeException("TARGET " + RawPath.printable(target)
                         + " is a directory, and the file has no name of its own: choose TARGET/NAME");
             }
-            return RawPath.resolve(absolute.toRealPath(), source);
+            return PathBytes.resolve(absolute.toRealPath(), source);
         }
         if (absolute.endsWith(".")) { // the command line converts "out/" to "out/."
             throw new FileTreeException("TARGET " + RawPath.printable(absolute.getParent())
@@ -118,7 +120,7 @@ public final class SourcePaths {
             final MessageDigest sha = MessageDigest.getInstance("SHA-256");
             sha.update(hostName());
             sha.update((byte) 0);
-            return sha.digest(RawPath.bytes(source));
+            return sha.digest(PathBytes.bytes(source));
         } catch (final NoSuchAlgorithmException e) {
             throw new AssertionError("every JDK has it", e);
         }

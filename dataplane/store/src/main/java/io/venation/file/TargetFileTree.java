@@ -1,13 +1,28 @@
 package io.venation.file;
 
-import static io.venation.file.EntryStates.hasOwner;
-import static io.venation.file.EntryStates.hasTime;
-import static io.venation.file.EntryStates.isDirectory;
-import static io.venation.file.EntryStates.isFile;
-import static io.venation.file.EntryStates.isLink;
+import static io.venation.file.internal.target.EntryStates.hasOwner;
+import static io.venation.file.internal.target.EntryStates.hasTime;
+import static io.venation.file.internal.target.EntryStates.isDirectory;
+import static io.venation.file.internal.target.EntryStates.isFile;
+import static io.venation.file.internal.target.EntryStates.isLink;
 
 import io.venation.file.internal.CopiedModes;
+import io.venation.file.internal.Failures;
 import io.venation.file.internal.Fingerprint;
+import io.venation.file.internal.target.BackgroundSync;
+import io.venation.file.internal.target.CopiedEntries;
+import io.venation.file.internal.target.DeferredEntry;
+import io.venation.file.internal.target.DirectoryCursor;
+import io.venation.file.internal.target.DirectoryHandle;
+import io.venation.file.internal.target.DirectoryModes;
+import io.venation.file.internal.target.KindConflict;
+import io.venation.file.internal.target.NameFolding;
+import io.venation.file.internal.target.NewDirectories;
+import io.venation.file.internal.target.SurplusEntries;
+import io.venation.file.internal.target.TargetEntry;
+import io.venation.file.internal.target.TargetFinisher;
+import io.venation.file.internal.target.TemporaryRecord;
+import io.venation.file.internal.target.Volumes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -16,9 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileTime;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
@@ -34,22 +47,18 @@ import org.agrona.collections.LongHashSet;
  * <p>One thread: that of the receiving agent or of the restore.
  */
 public final class TargetFileTree implements AutoCloseable {
-    static final String IS_DIRECTORY = "is a directory, but the source has none there: move it away first";
     /** The relative path of the source itself. */
     private static final byte[] SOURCE = {};
     /** A longer file gets its own fsync. */
     private static final long BATCHED_LENGTH_LIMIT = 1 << 20;
     /** Stands for the unknown mode of a source. It takes no rights from an existing directory. */
     private static final int UNLIMITED = 0777;
-    /** A directory gets the source's permissions last. Until then, only its owner can read it. */
-    static final FileAttribute<?> PRIVATE_DIRECTORY =
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
-    private final OpenDirectory root;
+    private final DirectoryHandle root;
     private final byte[] top;
     private final boolean isFile;
     private final SourceMark origin;
-    private final TemporaryFiles temporaries;
+    private final TemporaryRecord temporaries;
     private final CopiedEntries entries;
     private final DirectoryCursor cursor;
     /** For questions, which can run ahead of the writes. */
@@ -99,23 +108,23 @@ public final class TargetFileTree implements AutoCloseable {
         if (isFile || top.length > 0) {
             NewDirectories.create(root);
         } else {
-            NewDirectories.create(root, PRIVATE_DIRECTORY);
+            NewDirectories.create(root, DirectoryModes.PRIVATE_DIRECTORY);
         }
-        this.root = OpenDirectory.at(root);
+        this.root = DirectoryHandle.at(root);
         try {
             if (origin != null) {
                 final Path name = inboxName(top);
                 origin.require(this.root.place(name), this.root.path(name));
             }
-            entries = new CopiedEntries(root, top, isFile, options);
+            entries = new CopiedEntries(root, top, isFile, options.settings);
             entries.guard();
             rootMode = isFile || top.length > 0 ? DirectoryModes.WRITABLE : DirectoryModes.allowWriting(this.root);
             // Fail now if the root is unreadable. The force at the end must open it.
             FileChannel.open(this.root.place(), StandardOpenOption.READ).close();
-            temporaries = new TemporaryFiles(this.root, isFile ? null : top);
+            temporaries = new TemporaryRecord(this.root, isFile ? null : top);
         } catch (final IOException e) {
             this.root.close();
-            throw new FileSystemException(root.toString(), null, FileCommitter.reason(e));
+            throw new FileSystemException(root.toString(), null, Failures.reason(e));
         } catch (final RuntimeException e) {
             this.root.close();
             throw e;
@@ -132,7 +141,7 @@ public final class TargetFileTree implements AutoCloseable {
             }
         } catch (final IOException e) {
             CloseHelper.quietClose(this);
-            throw new FileSystemException(root.toString(), null, FileCommitter.reason(e));
+            throw new FileSystemException(root.toString(), null, Failures.reason(e));
         }
     }
 
@@ -142,7 +151,7 @@ public final class TargetFileTree implements AutoCloseable {
         final boolean isMounted = copy != null
                 && isDirectory(copy)
                 && copy.device() != new TargetEntry(root, null).existingState().device();
-        try (OpenDirectory directory = root.below(isMounted ? RawPath.relative(top) : null)) {
+        try (DirectoryHandle directory = root.below(isMounted ? RawPath.relative(top) : null)) {
             return NameFolding.of(directory, temporaries);
         }
     }
@@ -227,10 +236,10 @@ public final class TargetFileTree implements AutoCloseable {
                 }
                 Files.delete(entry.place());
             }
-            Files.createDirectory(entry.place(), PRIVATE_DIRECTORY);
+            Files.createDirectory(entry.place(), DirectoryModes.PRIVATE_DIRECTORY);
         } else if (!DirectoryModes.isReady(there.mode(), sourceMode)
                 || (entries.options().indexDirectory == null && !DirectoryModes.isWritable(there.mode()))) {
-            try (OpenDirectory directory = entry.directory().directory(entry.name())) {
+            try (DirectoryHandle directory = entry.directory().directory(entry.name())) {
                 entries.losses().attempt(() -> DirectoryModes.narrow(directory, sourceMode));
                 allowWriting(relative, directory);
             }
@@ -239,7 +248,7 @@ public final class TargetFileTree implements AutoCloseable {
         }
     }
 
-    private void allowWriting(final byte[] relative, final OpenDirectory directory) throws IOException {
+    private void allowWriting(final byte[] relative, final DirectoryHandle directory) throws IOException {
         final int mode = DirectoryModes.allowWriting(directory);
         if (mode != DirectoryModes.WRITABLE) {
             finisher.defer(
@@ -416,10 +425,12 @@ public final class TargetFileTree implements AutoCloseable {
         if (!entries.options().replacesKinds
                 || (isFile && !isDirectory(there))) { // a user can name /dev/null as the target
             throw new KindConflict(
-                    isDirectory(there) ? IS_DIRECTORY : "is a FIFO, socket or device: move it away first");
+                    isDirectory(there)
+                            ? TargetFinisher.IS_DIRECTORY
+                            : "is a FIFO, socket or device: move it away first");
         }
-        if (isDirectory(there) && !entries.deletes() && !SourceMark.isEmpty(entry.place())) {
-            throw new KindConflict(isFile ? IS_DIRECTORY : TargetFinisher.HAS_CONTENTS);
+        if (isDirectory(there) && !entries.deletes() && !DirectoryHandle.isEmpty(entry.place())) {
+            throw new KindConflict(isFile ? TargetFinisher.IS_DIRECTORY : TargetFinisher.HAS_CONTENTS);
         }
         return there;
     }
@@ -429,7 +440,7 @@ public final class TargetFileTree implements AutoCloseable {
         try {
             return isDropped(relative) || !entries.claim(relative)
                     ? null
-                    : OpenDirectory.attributes(
+                    : DirectoryHandle.attributes(
                             cursor.require(entries.locate(relative)).place());
         } catch (final IOException _) {
             return null;

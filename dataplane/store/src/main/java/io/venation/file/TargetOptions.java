@@ -1,6 +1,7 @@
 package io.venation.file;
 
-import io.venation.file.internal.CopiedModes;
+import io.venation.file.internal.target.TargetIndex;
+import io.venation.file.internal.target.TargetSettings;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -15,25 +16,7 @@ public final class TargetOptions {
         boolean covers(byte[] relative, boolean isDirectory);
     }
 
-    final BiConsumer<byte[], FileTreeException> onFailure;
-    boolean replacesKinds = true;
-    boolean keepsEqualFiles = true;
-    /** Null if nothing is deleted. */
-    Protection protection;
-
-    Consumer<byte[]> onDeleted;
-    long deleteLimit = Long.MAX_VALUE;
-    BiConsumer<byte[], String> onWarning =
-            (path, text) -> CopiedModes.log(path.length == 0 ? text : RawPath.printable(path) + ": " + text);
-    boolean hasHardLinks;
-    /** Null if there is no index. */
-    Path indexDirectory;
-
-    byte[] source = {};
-    byte[] description = {};
-    boolean refusesMistakes;
-    byte[] sourceName = {};
-    LongPredicate indexHeap = _ -> true;
+    final TargetSettings settings;
 
     /**
      * Creates options with which an entry replaces one of another kind.
@@ -42,7 +25,7 @@ public final class TargetOptions {
      *     entries in a failed directory are dropped without a call. Errors that affect all entries, such as a full disk, are thrown instead.
      */
     public TargetOptions(final BiConsumer<byte[], FileTreeException> onFailure) {
-        this.onFailure = Objects.requireNonNull(onFailure);
+        settings = new TargetSettings(Objects.requireNonNull(onFailure));
     }
 
     /** Returns options that end the copy at the first failure, and at an entry of another kind. */
@@ -55,32 +38,32 @@ public final class TargetOptions {
     /** Returns options with which an entry of another kind is a failure. */
     static TargetOptions keepingKinds(final BiConsumer<byte[], FileTreeException> onFailure) {
         final TargetOptions options = new TargetOptions(onFailure);
-        options.replacesKinds = false;
+        options.settings.replacesKinds = false;
         return options;
     }
 
     /** Deletes the entries that the source lacks, after {@link TargetFileTree#confirmCompleteScan}. */
     public TargetOptions delete(final Protection protection, final Consumer<byte[]> onDeleted) {
-        this.protection = Objects.requireNonNull(protection);
-        this.onDeleted = Objects.requireNonNull(onDeleted);
+        settings.protection = Objects.requireNonNull(protection)::covers;
+        settings.onDeleted = Objects.requireNonNull(onDeleted);
         return this;
     }
 
     /** Deletes at most so many entries. If more are surplus, that is reported as a failure. */
     public TargetOptions deleteLimit(final long entryCount) {
-        deleteLimit = entryCount;
+        settings.deleteLimit = entryCount;
         return this;
     }
 
     /** Passes a path and a text for each difference from the source that is no failure, such as a surplus entry that stays. The default logs it. */
     public TargetOptions onWarning(final BiConsumer<byte[], String> consumer) {
-        onWarning = Objects.requireNonNull(consumer);
+        settings.onWarning = Objects.requireNonNull(consumer);
         return this;
     }
 
     /** Passes the result of {@link SourcePaths#describe}, which {@link #refuseMistakes} needs in this run and in the next one. */
     public TargetOptions description(final byte[] description) {
-        this.description = description.clone();
+        settings.description = description.clone();
         return this;
     }
 
@@ -91,20 +74,20 @@ public final class TargetOptions {
      * @param sourceName also refuses a copy with a directory of this name that did not come from the source. It can be empty.
      */
     public TargetOptions refuseMistakes(final byte[] sourceName) {
-        refusesMistakes = true;
-        this.sourceName = sourceName.clone();
+        settings.refusesMistakes = true;
+        settings.sourceName = sourceName.clone();
         return this;
     }
 
     /** Also writes equal files, so that {@link TargetFileTree#isInPlace} finds them after an interruption. */
     public TargetOptions rewrite() {
-        keepsEqualFiles = false;
+        settings.keepsEqualFiles = false;
         return this;
     }
 
     /** Permits {@link TargetFileTree#deferHardLink}. */
     public TargetOptions hardLinks() {
-        hasHardLinks = true;
+        settings.hasHardLinks = true;
         return this;
     }
 
@@ -115,19 +98,19 @@ public final class TargetOptions {
 
     /** Keeps the index for {@link TargetFileTree#keepIfUnchanged} in a directory outside the copy. */
     public TargetOptions incremental(final Path indexDirectory) {
-        this.indexDirectory = indexDirectory;
+        settings.indexDirectory = indexDirectory;
         return this;
     }
 
     /** Identifies the source with any bytes, so that each source of a target has its own index. */
     public TargetOptions source(final byte[] identity) {
-        source = identity.clone();
+        settings.source = identity.clone();
         return this;
     }
 
     /** Reads the index only if {@code tryTake} grants the bytes of heap that it needs. */
     public TargetOptions indexHeap(final LongPredicate tryTake) {
-        indexHeap = Objects.requireNonNull(tryTake);
+        settings.indexHeap = Objects.requireNonNull(tryTake);
         return this;
     }
 }

@@ -1,13 +1,19 @@
 package io.venation.file;
 
-import static io.venation.file.EntryStates.hasOwner;
-import static io.venation.file.EntryStates.hasTime;
-import static io.venation.file.EntryStates.isDirectory;
-import static io.venation.file.EntryStates.isFile;
-import static io.venation.file.EntryStates.isLink;
-import static io.venation.file.EntryStates.isSameFile;
+import static io.venation.file.internal.target.EntryStates.hasOwner;
+import static io.venation.file.internal.target.EntryStates.hasTime;
+import static io.venation.file.internal.target.EntryStates.isDirectory;
+import static io.venation.file.internal.target.EntryStates.isFile;
+import static io.venation.file.internal.target.EntryStates.isLink;
+import static io.venation.file.internal.target.EntryStates.isSameFile;
 
 import io.venation.file.internal.CopiedModes;
+import io.venation.file.internal.target.CopiedEntries;
+import io.venation.file.internal.target.DirectoryCursor;
+import io.venation.file.internal.target.DirectoryHandle;
+import io.venation.file.internal.target.KindConflict;
+import io.venation.file.internal.target.SurplusEntries;
+import io.venation.file.internal.target.TargetFinisher;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -22,7 +28,7 @@ import org.agrona.CloseHelper;
 public final class TargetPreview implements AutoCloseable {
     private final CopiedEntries entries;
     /** Null if the root does not exist. */
-    private final OpenDirectory root;
+    private final DirectoryHandle root;
 
     private final DirectoryCursor cursor;
     /** The directories with contents that are in the way of a file or link, with the actions of {@link #whenReplaceable}. */
@@ -42,9 +48,9 @@ public final class TargetPreview implements AutoCloseable {
             final Path copy = root.resolve(TargetFileTree.inboxName(top));
             origin.require(copy, copy);
         }
-        entries = new CopiedEntries(root, top, isFile, options);
+        entries = new CopiedEntries(root, top, isFile, options.settings);
         entries.guard();
-        this.root = Files.notExists(root) ? null : OpenDirectory.at(root);
+        this.root = Files.notExists(root) ? null : DirectoryHandle.at(root);
         cursor = new DirectoryCursor(this.root);
     }
 
@@ -66,7 +72,7 @@ public final class TargetPreview implements AutoCloseable {
 
     private boolean hasContents(final byte[] path) {
         try {
-            return !SourceMark.isEmpty(cursor.find(path).place());
+            return !DirectoryHandle.isEmpty(cursor.find(path).place());
         } catch (final IOException _) {
             return true;
         }

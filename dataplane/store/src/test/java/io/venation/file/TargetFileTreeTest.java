@@ -1,12 +1,14 @@
 package io.venation.file;
 
-import static io.venation.file.EntryStates.hasOwner;
-import static io.venation.file.EntryStates.isSameFile;
+import static io.venation.file.internal.target.EntryStates.hasOwner;
+import static io.venation.file.internal.target.EntryStates.isSameFile;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.file.internal.target.DirectoryHandle;
+import io.venation.file.internal.target.TargetEntry;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
 import io.venation.hashing.DigestAlgorithm;
@@ -124,7 +126,7 @@ final class TargetFileTreeTest {
     }
 
     private EntryState state(final String name) throws IOException {
-        try (OpenDirectory directory = OpenDirectory.at(target)) {
+        try (DirectoryHandle directory = DirectoryHandle.at(target)) {
             return new TargetEntry(directory, Path.of(name)).existingState();
         }
     }
@@ -410,7 +412,7 @@ final class TargetFileTreeTest {
         try (Copy copy = new Copy(incremental())) {
             copy.file("file", bytes("new"));
         }
-        assertFalse(SourceMark.isEmpty(cache));
+        assertFalse(DirectoryHandle.isEmpty(cache));
         try (FileTreeWalk walk = new FileTreeWalk(cache)) {
             assertTrue(walk.next());
             assertTrue(walk.next());

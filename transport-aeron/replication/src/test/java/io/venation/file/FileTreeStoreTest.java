@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.venation.file.internal.PathBytes;
+import io.venation.file.internal.target.DirectoryHandle;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
@@ -137,7 +139,7 @@ class FileTreeStoreTest {
     void shouldNotWaitForAFifoThatHasReplacedAFile() throws Exception {
         final Path fifo = work.resolve("fifo");
         assertEquals(0, new ProcessBuilder("mkfifo", fifo.toString()).start().waitFor());
-        final IOException refused = assertThrows(IOException.class, () -> OpenDirectory.read(fifo, fifo, false));
+        final IOException refused = assertThrows(IOException.class, () -> DirectoryHandle.read(fifo, fifo, false));
         assertEquals(fifo + ": is no longer a regular file", refused.getMessage());
     }
 
@@ -145,7 +147,7 @@ class FileTreeStoreTest {
     @Test
     void shouldIgnoreARecordThatLeavesTheTarget() throws IOException {
         final Path target = Files.createDirectory(work.resolve("target"));
-        final String prefix = TemporaryFiles.PREFIX + "0123456789abcdef-";
+        final String prefix = PathBytes.PREFIX + "0123456789abcdef-";
         final Path outside = Files.writeString(work.resolve(prefix + "1"), "x");
         final Digest file = storer.put(outside).root();
         for (final byte[] record : List.of(new byte[] {0, 0, 0, 2, '.', '.'}, new byte[] {0, 0, 0, 1, 0})) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.venation.file.internal.target.DirectoryHandle;
 import io.venation.transfer.TestLink;
 import io.venation.transfer.TreeComparison;
 import java.io.ByteArrayOutputStream;
@@ -145,7 +146,7 @@ final class SymbolicLinkTextTest {
     void shouldNameWhatTheSystemRefuses() {
         final Path link = folder.resolve("missing/link");
         final FileSystemException refusal =
-                assertThrows(FileSystemException.class, () -> SymbolicLink.create(link, new byte[] {'x'}));
+                assertThrows(FileSystemException.class, () -> DirectoryHandle.createLink(link, new byte[] {'x'}));
         assertEquals("No such file or directory", refusal.getReason());
         assertEquals(link.toString(), refusal.getFile());
     }

@@ -1,2 +1,2 @@
-/** Rules that the copies of files share between packages. Applications must not use them. */
+/** Contains the paths, modes and system calls that source and target share. Applications must not use it. */
 package io.venation.file.internal;

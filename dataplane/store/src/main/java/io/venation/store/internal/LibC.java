@@ -44,7 +44,8 @@ public final class LibC {
 
     /** Returns whether the library has a function. */
     public static boolean has(final String name) {
-        return FUNCTIONS.containsKey(name) || Linker.nativeLinker().defaultLookup().find(name).isPresent();
+        return FUNCTIONS.containsKey(name)
+                || Linker.nativeLinker().defaultLookup().find(name).isPresent();
     }
 
     /** Allocates the memory in which a call receives errno. */
@@ -89,10 +90,11 @@ public final class LibC {
     }
 
     private static long invoke(final MemorySegment state, final String name, final long[] values) {
-        final MemorySegment function =
-                FUNCTIONS.computeIfAbsent(name, key -> Linker.nativeLinker().defaultLookup().findOrThrow(key));
+        final MemorySegment function = FUNCTIONS.computeIfAbsent(
+                name, key -> Linker.nativeLinker().defaultLookup().findOrThrow(key));
         try {
-            return (long) CALL.invokeExact(function, state, values[0], values[1], values[2], values[3], values[4], values[5]);
+            return (long)
+                    CALL.invokeExact(function, state, values[0], values[1], values[2], values[3], values[4], values[5]);
         } catch (final RuntimeException | Error e) {
             throw e;
         } catch (final Throwable e) {
