@@ -11,6 +11,7 @@ import io.venation.cli.Json;
 import io.venation.cli.VenationCommand;
 import io.venation.hashing.Kernels;
 import io.venation.nativehash.NativeLibrary;
+import io.venation.tuning.HostFacts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -39,14 +38,13 @@ import picocli.CommandLine.Spec;
             "There are three rounds. A ratio of speeds fails if it is more than 40 %% below its baseline in every round. "
                     + "The ratio for the processor time of an encrypted stream fails if its median is more than 30 %% "
                     + "below. A longer measurement must confirm each failure. Both sides of a ratio are measured in the "
-                    + "same run, so the command works on any processor. Some instruction sets have stricter baselines."
+                    + "same run, so the command works on any processor. Known processors have stricter baselines."
         })
 public final class BenchGuardCommand implements VenationCommand {
     private static final String NO_NATIVE = "no native kernels";
     private static final String NO_VECTORS = "no vectors";
     private static final String STREAM_NEEDS =
             "The stream's reference needs the native kernels, and OpenSSL or libgcrypt. Check them: venation doctor";
-    private static final Pattern STREAM_BASELINE = Pattern.compile("(\"" + Guard.STREAM + "\": *)[0-9.]+");
 
     @Spec
     private CommandSpec spec;
@@ -69,7 +67,7 @@ public final class BenchGuardCommand implements VenationCommand {
             names = "--record-stream",
             paramLabel = "FILE",
             description =
-                    "Measure only the encrypted stream, and write its ratio into this guard.json as the new baseline.")
+                    "Measure only the encrypted stream, and write its ratio into this guard.json as the baseline of this processor.")
     private Path recordedFile;
 
     /** Called by picocli. */
@@ -80,11 +78,11 @@ public final class BenchGuardCommand implements VenationCommand {
         Interruption.defer();
         final String isa = isa();
         if (recordedFile != null) {
-            recordStream();
+            recordStream(HostFacts.probe().cpu(), isa);
         } else if (update) {
             printBaseline(isa);
         } else {
-            check(isa);
+            check(HostFacts.probe().cpu(), isa);
         }
         return 0;
     }
@@ -105,17 +103,17 @@ public final class BenchGuardCommand implements VenationCommand {
         }
     }
 
-    private void recordStream() throws IOException, InterruptedException {
+    private void recordStream(final String processor, final String isa) throws IOException, InterruptedException {
         Check.that(StreamCost.isAvailable(), STREAM_NEEDS);
-        final Matcher baseline = STREAM_BASELINE.matcher(Files.readString(recordedFile));
-        if (!baseline.find()) {
+        final String baselines = Files.readString(recordedFile);
+        if (!Guard.hasStreamBaseline(baselines)) {
             throw new ParameterException(
                     spec.commandLine(),
                     "--record-stream=" + recordedFile
                             + ": has no baseline of the stream. Give the guard.json of the sources");
         }
         final double ratio = median(GuardedRatios.stream(true, slowStream).get(Guard.STREAM));
-        Files.writeString(recordedFile, baseline.replaceFirst("$1" + ratio));
+        Files.writeString(recordedFile, Guard.withStreamBaseline(baselines, processor, isa, ratio));
         Console.of(spec).line(Json.of(Map.of(Guard.STREAM, ratio)));
     }
 
@@ -134,12 +132,12 @@ public final class BenchGuardCommand implements VenationCommand {
     }
 
     /** Returns the parts that this machine can measure. A test of the guard has only the parts that it slows down. */
-    private List<Guard.Part> parts(final String isa, final boolean knowsIsa) {
+    private List<Guard.Part> parts(final String isa, final boolean knowsIsa, final boolean isDoubled) {
         final boolean isAll = !slowSeal && !slowStream;
         final boolean hasNative = !isa.equals(NO_NATIVE);
         final List<Guard.Part> parts = new ArrayList<>();
         if (hasNative && !isa.equals(NO_VECTORS) && (isAll || slowSeal)) {
-            parts.add(isLong -> GuardedRatios.kernels(isLong, slowSeal));
+            parts.add(isLong -> GuardedRatios.kernels(isLong, isDoubled));
         }
         if (hasNative && isAll) {
             parts.add(isLong -> GuardedRatios.transports(isLong, knowsIsa));
@@ -148,28 +146,36 @@ public final class BenchGuardCommand implements VenationCommand {
             parts.add(GuardedRatios::codec);
         }
         if (StreamCost.isAvailable() && (isAll || slowStream)) {
-            parts.add(isLong -> GuardedRatios.stream(isLong, slowStream));
+            parts.add(isLong -> GuardedRatios.stream(isLong, isDoubled));
         }
         return parts;
     }
 
-    private void check(final String isa) throws IOException, InterruptedException, ExecutionException {
-        final Guard guard = new Guard(isa);
+    private void check(final String processor, final String isa)
+            throws IOException, InterruptedException, ExecutionException {
+        final Guard guard = new Guard(processor, isa);
         final BenchOutput output = new BenchOutput(spec, json);
         output.line("%s, %s", Machine.describe(), isa);
         if (!guard.knowsIsa()) {
-            output.line("guard: uses the baselines for any processor");
+            Console.of(spec)
+                    .error("guard: uses the baselines for any processor, which find only large losses of the kernels");
         }
         if (!StreamCost.isAvailable()) {
             Console.of(spec).error("guard: omits the stream. " + STREAM_NEEDS);
+        } else if (!guard.knows(Guard.STREAM)) {
+            Console.of(spec)
+                    .error("guard: has no baseline of the stream for this processor, and finds only a very large cost."
+                            + " Record one: venation bench guard --record-stream FILE");
         }
         output.line("%-34s %9s %9s %24s", "ratio", "baseline", "at least", "measured per round");
         final List<String> speeds = new ArrayList<>();
         final List<String> failures = new ArrayList<>();
-        for (final Guard.Part part : parts(isa, guard.knowsIsa())) {
-            // An intended failure needs no confirmation.
-            for (final Guard.Verdict verdict :
-                    slowSeal || slowStream ? guard.judge(part.measure(false)) : guard.check(part)) {
+        final List<Guard.Part> parts = parts(isa, guard.knowsIsa(), false);
+        final List<Guard.Part> doubled = parts(isa, guard.knowsIsa(), true);
+        for (int i = 0; i < parts.size(); i++) {
+            for (final Guard.Verdict verdict : slowSeal || slowStream
+                    ? guard.checkDoubled(doubled.get(i), parts.get(i))
+                    : guard.check(parts.get(i))) {
                 print(output, verdict);
                 if (!verdict.isOk() && verdict.isCost()) {
                     failures.add("the median is more than 30 % below the baseline: " + verdict.name());

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -17,8 +18,10 @@ final class Guard {
     /** The processor time of {@link io.venation.bench.internal.lan.StreamCost}. */
     static final String STREAM = "stream cost reference / sealed";
 
-    /** Names the baselines that hold on all processors. Those of an instruction set replace them. */
+    /** Names the baselines that hold on all processors. Those of a known processor replace them. */
     private static final String ANY = "any";
+    /** Lists the processors on which the baselines of an instruction set hold. */
+    private static final String PROCESSORS = "processors";
 
     private static final double SPEED_SHARE = 0.6;
     /** Is about the square root of one half: equally far from the baseline and from a doubled cost. */
@@ -38,6 +41,10 @@ final class Guard {
     /** Contains the result for one ratio. */
     @SuppressWarnings("ArrayRecordComponent") // verdicts are not compared
     record Verdict(String name, double baseline, double[] values) {
+        Verdict withBaselineOfAtLeast(final double ratio) {
+            return new Verdict(name, Math.max(baseline, ratio), values);
+        }
+
         boolean isCost() {
             return name.equals(STREAM);
         }
@@ -55,23 +62,65 @@ final class Guard {
         }
     }
 
-    private final Map<Object, Object> baselines = new HashMap<>();
+    private final Map<Object, Object> general = new HashMap<>();
+    /** The baselines of this processor, which replace the general ones. */
+    private final Map<Object, Object> own = new HashMap<>();
+
     private final boolean knowsIsa;
 
-    /** Reads the baselines for an instruction set, such as {@code avx512/512}. It need not have its own. */
-    Guard(final String isa) throws IOException {
+    /** Reads the baselines for the name of a processor and its instruction set, such as {@code avx512/512}. Both can be unknown. */
+    Guard(final String processor, final String isa) throws IOException {
         try (InputStream in = Guard.class.getResourceAsStream("guard.json")) {
             final Map<String, Object> all = JSON.std.mapFrom(in);
-            baselines.putAll((Map<?, ?>) all.get(ANY));
-            knowsIsa = all.containsKey(isa);
-            if (knowsIsa) {
-                baselines.putAll((Map<?, ?>) all.get(isa));
+            general.putAll(section(all, ANY));
+            if (isa.startsWith("portable/")) { // these kernels need not be faster than the scalar ones
+                general.keySet().removeIf(name -> name.toString().endsWith(" / scalar"));
             }
+            knowsIsa = section(all, isa).get(PROCESSORS) instanceof final List<?> names && names.contains(processor);
+            if (knowsIsa) {
+                own.putAll(section(all, isa));
+            }
+            own.putAll(section(all, sectionName(processor, isa)));
         }
     }
 
+    private static Map<?, ?> section(final Map<String, Object> all, final String name) {
+        return all.get(name) instanceof final Map<?, ?> section ? section : Map.of();
+    }
+
+    /** Virtual machines give several generations of processors the same name, so the instruction set belongs to it. */
+    private static String sectionName(final String processor, final String isa) {
+        return processor + ", " + isa;
+    }
+
+    /** Returns whether a text is a {@code guard.json}. */
+    static boolean hasStreamBaseline(final String json) {
+        try {
+            final Map<String, Object> all = JSON.std.mapFrom(json);
+            return all != null && section(all, ANY).containsKey(STREAM);
+        } catch (final IOException e) { // not a JSON object
+            return false;
+        }
+    }
+
+    /** Returns the text of a {@code guard.json} with a new baseline for the stream on one processor. */
+    static String withStreamBaseline(final String json, final String processor, final String isa, final double ratio)
+            throws IOException {
+        final Map<String, Object> all = JSON.std.mapFrom(json);
+        final Map<Object, Object> section = new LinkedHashMap<>(section(all, sectionName(processor, isa)));
+        section.put(STREAM, ratio);
+        all.put(sectionName(processor, isa), section);
+        return JSON.std.with(JSON.Feature.PRETTY_PRINT_OUTPUT).asString(all).replace("\" : ", "\": ") + '\n';
+    }
+
+    /** Returns whether the baselines of the instruction set hold on this processor. */
     boolean knowsIsa() {
         return knowsIsa;
+    }
+
+    /** Returns whether this processor has its own baseline for a ratio. */
+    boolean knows(final String name) {
+        return own.containsKey(name);
     }
 
     /** Measures a part. If a ratio fails, a second and longer measurement decides. */
@@ -86,11 +135,30 @@ final class Guard {
                 .toList();
     }
 
+    /**
+     * Measures a part whose cost is doubled on purpose. An intended failure needs no confirmation. A general baseline is too
+     * low to show it on each processor, so the median of the normal part replaces that baseline if it is higher.
+     */
+    List<Verdict> checkDoubled(final Part doubled, final Part normal)
+            throws IOException, InterruptedException, ExecutionException {
+        final List<Verdict> verdicts = judge(doubled.measure(false));
+        if (verdicts.stream().allMatch(verdict -> knows(verdict.name))) {
+            return verdicts;
+        }
+        final Map<String, double[]> ratios = normal.measure(false);
+        return verdicts.stream()
+                .map(verdict -> knows(verdict.name)
+                        ? verdict
+                        : verdict.withBaselineOfAtLeast(
+                                Spread.of(ratios.get(verdict.name)).median()))
+                .toList();
+    }
+
     /** Judges one measurement. Omits the ratios without a baseline. */
-    List<Verdict> judge(final Map<String, double[]> ratios) {
+    private List<Verdict> judge(final Map<String, double[]> ratios) {
         final List<Verdict> verdicts = new ArrayList<>();
         ratios.forEach((name, values) -> {
-            if (baselines.get(name) instanceof final Number baseline) {
+            if (own.getOrDefault(name, general.get(name)) instanceof final Number baseline) {
                 verdicts.add(new Verdict(name, baseline.doubleValue(), values));
             }
         });

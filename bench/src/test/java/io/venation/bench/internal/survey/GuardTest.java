@@ -19,7 +19,7 @@ final class GuardTest {
     /** Checks a ratio whose cost is these multiples of the baseline's, in the short and in the long measurement. */
     private static boolean passes(final String name, final double[] shortCosts, final double[] longCosts)
             throws Exception {
-        final Guard guard = new Guard(UNKNOWN_ISA);
+        final Guard guard = new Guard("unknown", UNKNOWN_ISA);
         final double baseline =
                 guard.check(_ -> Map.of(name, new double[3])).getFirst().baseline();
         return guard.check(isLong -> Map.of(
@@ -56,7 +56,10 @@ final class GuardTest {
     @Test
     void shouldCheckRatiosThatDependOnTheProcessorOnlyWithItsBaseline() throws Exception {
         final Guard.Part part = _ -> Map.of("ipc sealed / raw", new double[3]);
-        assertEquals(List.of(), new Guard(UNKNOWN_ISA).check(part));
-        assertFalse(new Guard("avx512/512").check(part).getFirst().isOk());
+        assertEquals(List.of(), new Guard("unknown", UNKNOWN_ISA).check(part));
+        assertFalse(new Guard("Intel(R) Xeon(R) Processor", "avx512/512")
+                .check(part)
+                .getFirst()
+                .isOk());
     }
 }
