@@ -3,15 +3,16 @@ package io.venation.bench.internal.handshake;
 import io.venation.aeron.ChannelKeys;
 import io.venation.aeron.LatticePlane;
 import io.venation.aeron.PlaneContext;
-import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Datagrams;
+import io.venation.bench.internal.measure.Figure;
 import io.venation.bench.internal.measure.Machine;
+import io.venation.bench.internal.measure.Rounds;
+import io.venation.bench.internal.measure.RoundsCommand;
 import io.venation.bench.internal.stream.AeronWays;
 import io.venation.bench.internal.stream.SealedAeronWay;
 import io.venation.bench.internal.stream.Throughput;
 import io.venation.cli.Interruption;
 import io.venation.cli.LineUnit;
-import io.venation.cli.VenationCommand;
 import io.venation.nativehash.ProcessDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,10 +23,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Measures how fast a trusted node connects, also among strangers: {@code venation bench handshake}. */
 @Command(
@@ -39,15 +38,12 @@ import picocli.CommandLine.Spec;
                     + " process. With --rate 100g, the session uses all processors, and the work of the strangers slows it"
                     + " down too."
         })
-public final class BenchHandshakeCommand implements VenationCommand {
+public final class BenchHandshakeCommand extends RoundsCommand {
     private static final Path TEMPORARY = Path.of(System.getProperty("java.io.tmpdir"));
     /** Connections of the trusted node alone, for each second of the other measurements. */
     private static final int VISITS_PER_SECOND = 20;
 
     private static final double MEDIAN = 50;
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(
             names = "--strangers",
@@ -71,28 +67,18 @@ public final class BenchHandshakeCommand implements VenationCommand {
             description = "Duration of each measurement (default ${DEFAULT-VALUE} s).")
     private int seconds;
 
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            defaultValue = "3",
-            description = "Rounds (default ${DEFAULT-VALUE}).")
-    private int rounds;
-
-    @Option(names = "--json", description = "Print a JSON array instead of a table.")
-    private boolean json;
-
-    private BenchOutput output;
     private int streamId = 12_288;
 
     /** Called by picocli. */
-    public BenchHandshakeCommand() {}
+    public BenchHandshakeCommand() {
+        super(3);
+    }
 
     @Override
-    public Integer call() throws IOException, InterruptedException, ExecutionException {
+    protected void run() throws IOException, InterruptedException, ExecutionException {
         if (strangerCount < 1 || seconds < 1 || rounds < 1) {
             throw new ParameterException(spec.commandLine(), "--strangers, --seconds and --rounds must be at least 1");
         }
-        output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());
         output.line("session: %s", Datagrams.describe(Datagrams.loopbackMtu(new PlaneContext()), "encrypted"));
         output.line("%-34s %8s %8s %14s %14s", "", "p50, ms", "max, ms", "session, GB/s", "min..max");
@@ -103,8 +89,6 @@ public final class BenchHandshakeCommand implements VenationCommand {
             row("alone", visits(site, seconds * VISITS_PER_SECOND), null);
             measureSession(plane, site);
         }
-        output.finish();
-        return 0;
     }
 
     private static Histogram times() {
@@ -113,14 +97,14 @@ public final class BenchHandshakeCommand implements VenationCommand {
 
     private static Histogram visits(final HandshakeSite site, final int count)
             throws IOException, InterruptedException {
-        Histogram times = null;
-        for (int round = 0; round < 2; round++) { // the first one is to warm up
-            times = times();
+        final Histogram times = times();
+        Rounds.run(1, 1, _ -> {
+            times.reset();
             for (int i = 0; i < count; i++) {
                 Interruption.require();
                 site.visit(times);
             }
-        }
+        });
         return times;
     }
 
@@ -148,14 +132,14 @@ public final class BenchHandshakeCommand implements VenationCommand {
                                 site,
                                 times.get(variant)));
             }
-            for (final Throughput.Figure figure : throughput.measure(rounds, durationNs)) {
-                row(figure.variant(), times.get(figure.variant()), figure);
-            }
+            throughput
+                    .measure(rounds, durationNs)
+                    .forEach((variant, gbPerS) -> row(variant, times.get(variant), gbPerS));
         }
     }
 
     /** Adds a row. The session is null if there was none. */
-    private void row(final String variant, final Histogram times, final Throughput.Figure session) {
+    private void row(final String variant, final Histogram times, final Figure session) {
         final double medianMs = times.getValueAtPercentile(MEDIAN) / 1e3;
         final double longestMs = times.getMaxValue() / 1e3;
         final Map<String, Object> row = output.row("handshake", variant);
@@ -163,9 +147,7 @@ public final class BenchHandshakeCommand implements VenationCommand {
         row.put("max_ms", longestMs);
         row.put("handshakes", times.getTotalCount());
         if (session != null) {
-            row.put("session_gb_per_s", session.median());
-            row.put("session_gb_per_s_min", session.min());
-            row.put("session_gb_per_s_max", session.max());
+            session.put(row, "session_gb_per_s", "session_gb_per_s_min", "session_gb_per_s_max");
         }
         output.line(
                 "%-34s %8.1f %8.1f" + (session == null ? "" : " %14.3f %7.3f..%-6.3f"),

@@ -1,17 +1,17 @@
 package io.venation.bench.internal.kernel;
 
-import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.measure.Figure;
+import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
-import io.venation.bench.internal.measure.Spread;
+import io.venation.bench.internal.measure.RoundsCommand;
 import io.venation.cli.Interruption;
-import io.venation.cli.VenationCommand;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Suite;
 import io.venation.seal.FrameSealer;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -23,22 +23,17 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Measures how the speed of sealing grows with the number of threads: {@code venation bench scaling}. */
 @Command(
         name = "scaling",
         description = "Measure how fast 1, 2, 4, … threads seal frames. Each thread has its own frames.",
         footer = {"", "Prints the total GB/s of all threads, and its ratio to one thread in the same round."})
-public final class BenchScalingCommand implements VenationCommand {
+public final class BenchScalingCommand extends RoundsCommand {
     private static final long WARM_UP_NS = 3_000_000_000L;
     private static final long ROUND_NS = 500_000_000L;
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(
             names = "--threads",
@@ -48,49 +43,39 @@ public final class BenchScalingCommand implements VenationCommand {
                     "Thread counts to measure (default: the powers of two below the number of cores, and that number).")
     private List<Integer> threads = powersOfTwo();
 
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            defaultValue = "9",
-            description = "Rounds (default ${DEFAULT-VALUE}).")
-    private int rounds;
-
-    @Option(names = "--json", description = "Print a JSON array instead of a table.")
-    private boolean json;
-
     /** Called by picocli. */
-    public BenchScalingCommand() {}
+    public BenchScalingCommand() {
+        super(9);
+    }
 
     @Override
-    public Integer call() throws InterruptedException, ExecutionException {
+    protected void run() throws IOException, InterruptedException, ExecutionException {
         require(rounds >= 1, "--rounds=" + rounds + ": must be ≥ 1");
         for (final int count : threads) {
             require(count >= 1 && count <= 1_024, "--threads=" + count + ": must be in 1..1024");
         }
         report(measure(threads, rounds, WARM_UP_NS, ROUND_NS), Machine.kernels());
-        return 0;
     }
 
     /** Returns the GB/s of each round, by the number of threads. One thread is always measured, and comes first. */
-    public static Map<Integer, double[]> measure(
+    public static Figures<Integer> measure(
             final List<Integer> threads, final int rounds, final long warmUpNs, final long roundNs)
-            throws InterruptedException, ExecutionException {
+            throws IOException, InterruptedException, ExecutionException {
         final TreeSet<Integer> counts = new TreeSet<>(threads);
         counts.add(1);
         final List<Sealing> sealings = new ArrayList<>();
         for (int i = 0; i < counts.last(); i++) {
             sealings.add(new Sealing());
         }
-        final Map<Integer, double[]> gbPerS = new LinkedHashMap<>();
+        final Figures<Integer> gbPerS = new Figures<>();
         try (ExecutorService pool = Executors.newFixedThreadPool(counts.last())) {
             seal(pool, sealings, warmUpNs);
-            for (int round = 0; round < rounds; round++) {
+            gbPerS.measure(0, rounds, _ -> {
                 for (final int count : counts) {
                     Interruption.require();
-                    gbPerS.computeIfAbsent(count, n -> new double[rounds])[round] =
-                            seal(pool, sealings.subList(0, count), roundNs);
+                    gbPerS.add(count, seal(pool, sealings.subList(0, count), roundNs));
                 }
-            }
+            });
         }
         return gbPerS;
     }
@@ -156,39 +141,22 @@ public final class BenchScalingCommand implements VenationCommand {
         }
     }
 
-    private void report(final Map<Integer, double[]> gbPerS, final String kernels) {
-        final BenchOutput output = new BenchOutput(spec, json);
+    private void report(final Figures<Integer> gbPerS, final String kernels) {
         output.line("%s", Machine.describe());
         output.line("seal, 16 frames per call, %s, %d rounds", kernels, rounds);
         output.line("%7s %9s %19s %7s %15s", "threads", "GB/s", "min..max", "ratio", "min..max");
-        final double[] ofOneThread = gbPerS.get(1);
-        gbPerS.forEach((count, ofCount) -> {
-            final double[] ratios = new double[rounds];
-            Arrays.setAll(ratios, round -> ofCount[round] / ofOneThread[round]);
-            final double[] speeds = ofCount.clone();
-            Arrays.sort(speeds);
-            Arrays.sort(ratios);
+        gbPerS.forEach((count, speed) -> {
+            final Figure ratio = speed.over(gbPerS.get(1));
             final Map<String, Object> row = output.row();
             row.put("machine", Machine.describe());
             row.put("kernels", kernels);
             row.put("threads", count);
             row.put("rounds", rounds);
-            row.put("gb_per_s", Spread.of(speeds).median());
-            row.put("gb_per_s_min", speeds[0]);
-            row.put("gb_per_s_max", speeds[rounds - 1]);
-            row.put("ratio", Spread.of(ratios).median());
-            row.put("ratio_min", ratios[0]);
-            row.put("ratio_max", ratios[rounds - 1]);
+            speed.put(row, "gb_per_s", "gb_per_s_min", "gb_per_s_max");
+            ratio.put(row, "ratio", "ratio_min", "ratio_max");
             output.line(
                     "%7d %9.3f %9.3f..%-8.3f %7.3f %7.3f..%-6.3f",
-                    count,
-                    Spread.of(speeds).median(),
-                    speeds[0],
-                    speeds[rounds - 1],
-                    Spread.of(ratios).median(),
-                    ratios[0],
-                    ratios[rounds - 1]);
+                    count, speed.median(), speed.min(), speed.max(), ratio.median(), ratio.min(), ratio.max());
         });
-        output.finish();
     }
 }

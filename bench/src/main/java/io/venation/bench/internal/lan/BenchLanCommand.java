@@ -1,15 +1,14 @@
 package io.venation.bench.internal.lan;
 
-import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Check;
 import io.venation.bench.internal.measure.ClassCaches;
 import io.venation.bench.internal.measure.Machine;
+import io.venation.bench.internal.measure.RoundsCommand;
 import io.venation.bench.internal.message.ClassPath;
 import io.venation.bench.internal.message.LoneLatency;
 import io.venation.bench.internal.wan.EmulatedLine;
 import io.venation.cli.Console;
 import io.venation.cli.Interruption;
-import io.venation.cli.VenationCommand;
 import io.venation.nativehash.ProcessDirectory;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -22,10 +21,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Measures encrypted transfers with the packets of Ethernet: {@code venation bench lan}. */
 @Command(
@@ -43,7 +40,7 @@ import picocli.CommandLine.Spec;
             "Example:",
             "  sudo ./venation bench lan --variants send,link --mb 1000"
         })
-public final class BenchLanCommand implements VenationCommand {
+public final class BenchLanCommand extends RoundsCommand {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     /** Receipts and indexes make a journal or a store longer than its data. */
     private static final double SPACE_FACTOR = 1.05;
@@ -70,9 +67,6 @@ public final class BenchLanCommand implements VenationCommand {
         }
     }
 
-    @Spec
-    private CommandSpec spec;
-
     @Option(
             names = "--variants",
             paramLabel = "NAME",
@@ -87,13 +81,6 @@ public final class BenchLanCommand implements VenationCommand {
             defaultValue = "4000",
             description = "Length of a transfer (default ${DEFAULT-VALUE} MB).")
     private int megabytes;
-
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            defaultValue = "3",
-            description = "Rounds (default ${DEFAULT-VALUE}).")
-    private int rounds;
 
     @Option(
             names = "--no-offloads",
@@ -122,16 +109,15 @@ public final class BenchLanCommand implements VenationCommand {
             description = "Folder for the journals of lone and for a helper program (default: the temporary folder).")
     private Path disk = Path.of(System.getProperty("java.io.tmpdir"));
 
-    @Option(names = "--json", description = "Print a JSON array instead of a table.")
-    private boolean json;
-
     private final List<Build> builds = new ArrayList<>();
 
     /** Called by picocli. */
-    public BenchLanCommand() {}
+    public BenchLanCommand() {
+        super(3);
+    }
 
     @Override
-    public Integer call() throws IOException, InterruptedException, ExecutionException {
+    protected void run() throws IOException, InterruptedException, ExecutionException {
         checkOptions();
         builds.add(Build.current());
         if (otherLib != null) {
@@ -142,7 +128,6 @@ public final class BenchLanCommand implements VenationCommand {
                 checkMachine(variant);
             }
         }
-        final BenchOutput output = new BenchOutput(spec, json);
         output.line("%s, %s", Machine.describe(), Machine.kernels());
         Interruption.defer();
         if (builds.getFirst().launcher() != null) {
@@ -154,18 +139,15 @@ public final class BenchLanCommand implements VenationCommand {
                 if (variant == Variant.LONE) {
                     LoneLatency.measure(folder.path(), rounds, loneCount, output);
                 } else {
-                    compare(variant, folder.path(), output);
+                    compare(variant, folder.path());
                 }
             } finally {
                 ProcessDirectory.deleteDead(SHARED_MEMORY); // the drivers of ended processes
             }
         }
-        output.finish();
-        return 0;
     }
 
-    private void compare(final Variant variant, final Path folder, final BenchOutput output)
-            throws IOException, InterruptedException {
+    private void compare(final Variant variant, final Path folder) throws IOException, InterruptedException {
         final Comparison comparison = new Comparison(variant.toString(), byteCount());
         try (ProcessDirectory data = ProcessDirectory.create(directory.toRealPath());
                 EmulatedLine line = EmulatedLine.startEthernet(EmulatedLine.compile(folder), folder, !lacksOffloads)) {

@@ -2,7 +2,7 @@ package io.venation.bench.internal.lan;
 
 import io.venation.bench.internal.measure.Check;
 import io.venation.bench.internal.message.ClassPath;
-import io.venation.bench.internal.message.Figures;
+import io.venation.bench.internal.message.RatioTable;
 import io.venation.cli.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public record Build(String name, Path lib, Path launcher) {
     public static Build current() {
         final String launcher = System.getProperty("venation.launcher");
-        return new Build(Figures.VENATION, null, launcher == null ? null : Path.of(launcher));
+        return new Build(RatioTable.VENATION, null, launcher == null ? null : Path.of(launcher));
     }
 
     /** Returns a build whose commands start in the same way as those of the current one, because the launcher changes their speed. */

@@ -1,8 +1,9 @@
 package io.venation.bench.internal.lan;
 
 import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.measure.Rounds;
 import io.venation.bench.internal.measure.ThreadTable;
-import io.venation.bench.internal.message.Figures;
+import io.venation.bench.internal.message.RatioTable;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.TreeMap;
 final class Comparison {
     private final String name;
     private final long byteCount;
-    private final Figures figures = new Figures("bytes");
+    private final RatioTable figures = new RatioTable("bytes");
     /** Mean seconds for a GB, by transfer and thread. Unlike medians, means add up. */
     private final Map<String, Map<String, Double>> threads = new LinkedHashMap<>();
 
@@ -24,7 +25,7 @@ final class Comparison {
 
     void run(final Map<String, Transfer> transfers, final int rounds) throws IOException, InterruptedException {
         final double gigabytes = byteCount / 1e9;
-        for (int round = 0; round < rounds; round++) {
+        Rounds.run(0, rounds, _ -> {
             for (final Map.Entry<String, Transfer> transfer : transfers.entrySet()) {
                 final String variant = transfer.getKey();
                 final Turn turn = transfer.getValue().turn();
@@ -41,7 +42,7 @@ final class Comparison {
                 turn.threadSeconds()
                         .forEach((thread, seconds) -> costs.merge(thread, seconds / gigabytes / rounds, Double::sum));
             }
-        }
+        });
     }
 
     void print(final BenchOutput output, final String setting) {

@@ -4,6 +4,7 @@ import io.venation.aeron.ChannelProfile;
 import io.venation.aeron.LineOptions;
 import io.venation.bench.internal.measure.Check;
 import io.venation.bench.internal.measure.Machine;
+import io.venation.bench.internal.measure.Rounds;
 import io.venation.cli.ChildJvm;
 import io.venation.frame.LatticeFrame;
 import io.venation.nativehash.ProcessDirectory;
@@ -84,7 +85,7 @@ public final class StreamCost {
     }
 
     /** Prints a line for each round. The arguments are those of {@link #measure}. */
-    public static void main(final String[] args) throws IOException {
+    public static void main(final String[] args) throws IOException, InterruptedException {
         final int roundCount = Integer.parseInt(args[0]);
         final int turnCount = Integer.parseInt(args[1]);
         final int copyCount = Integer.parseInt(args[2]);
@@ -97,10 +98,10 @@ public final class StreamCost {
             receiver.connect(channel, senderGreeting);
             sender.connect(channel, receiverGreeting);
             warmUp(sender, receiver, reference);
-            for (int i = 0; i < roundCount; i++) {
+            Rounds.run(0, roundCount, _ -> {
                 final Round round = round(sender, receiver, reference, turnCount, copyCount);
                 System.out.println(ROUND + round.streamSeconds + " " + round.referenceSeconds);
-            }
+            });
         }
     }
 

@@ -1,11 +1,11 @@
 package io.venation.bench.internal.ledger;
 
-import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Datagrams;
 import io.venation.bench.internal.measure.Machine;
+import io.venation.bench.internal.measure.Rounds;
+import io.venation.bench.internal.measure.RoundsCommand;
 import io.venation.cli.CutNetwork;
 import io.venation.cli.Interruption;
-import io.venation.cli.VenationCommand;
 import io.venation.host.ClusterLedger;
 import io.venation.host.Invitation;
 import io.venation.host.NodeContext;
@@ -31,10 +31,8 @@ import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Measures how fast a ledger merges provisional writes: {@code venation bench cut}. */
 @Command(
@@ -49,7 +47,7 @@ import picocli.CommandLine.Spec;
             "Example:",
             "  venation bench cut --entries 10000 --writes 100 --rounds 1"
         })
-public final class BenchCutCommand implements VenationCommand {
+public final class BenchCutCommand extends RoundsCommand {
     private static final int MEMBER_COUNT = 3;
     private static final int UDP_PORTS = 5;
     private static final int KEY_LENGTH = 16;
@@ -57,9 +55,6 @@ public final class BenchCutCommand implements VenationCommand {
     private static final long BEFORE_NS = TimeUnit.SECONDS.toNanos(3);
     /** The last provisional write changes this entry. The ledger merges the writes in their order. */
     private static final byte[] LAST_KEY = {1};
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Folder for the nodes (default: the temporary folder).")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
@@ -79,26 +74,18 @@ public final class BenchCutCommand implements VenationCommand {
                     + " (default ${DEFAULT-VALUE}).")
     private int writeCount;
 
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            defaultValue = "5",
-            description = "Rounds (default ${DEFAULT-VALUE}).")
-    private int rounds;
-
-    @Option(names = "--json", description = "Print a JSON array instead of text.")
-    private boolean json;
-
     private final SplittableRandom random = new SplittableRandom(1);
     private final List<VenationNode> nodes = new ArrayList<>();
     /** Longest time of a {@link #write}. */
     private double longestMs;
 
     /** Called by picocli. */
-    public BenchCutCommand() {}
+    public BenchCutCommand() {
+        super(5);
+    }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    protected void run() throws IOException, InterruptedException {
         if (entryCount < 1 || writeCount < 1 || rounds < 1) {
             throw new ParameterException(spec.commandLine(), "--entries, --writes and --rounds must be at least 1");
         }
@@ -106,7 +93,6 @@ public final class BenchCutCommand implements VenationCommand {
             throw new ParameterException(
                     spec.commandLine(), "--writes=" + writeCount + ": must be at most " + ProvisionalWrites.LIMIT);
         }
-        final BenchOutput output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());
         output.line("Aeron Cluster: %s", Datagrams.describe(Datagrams.CLUSTER_MTU, "encrypted"));
         Interruption.defer();
@@ -115,8 +101,8 @@ public final class BenchCutCommand implements VenationCommand {
             try {
                 start(folder.path(), network);
                 fill();
-                for (int round = 0; round < rounds; round++) {
-                    final Map<String, Object> row = measure(network, output);
+                Rounds.run(0, rounds, _ -> {
+                    final Map<String, Object> row = measure(network);
                     output.line(
                             "%,d writes merged after %.2f s, copied to their writer after %.2f s; longest other write %.0f ms, before %.0f ms",
                             writeCount,
@@ -124,13 +110,11 @@ public final class BenchCutCommand implements VenationCommand {
                             row.get("copied_s"),
                             row.get("longest_ms"),
                             row.get("longest_before_ms"));
-                }
+                });
             } finally {
                 CloseHelper.quietCloseAll(nodes);
             }
         }
-        output.finish();
-        return 0;
     }
 
     private void start(final Path folder, final CutNetwork network) throws IOException, InterruptedException {
@@ -191,8 +175,7 @@ public final class BenchCutCommand implements VenationCommand {
                 && nodes.getLast().ledger().hasLatestState());
     }
 
-    private Map<String, Object> measure(final CutNetwork network, final BenchOutput output)
-            throws InterruptedException {
+    private Map<String, Object> measure(final CutNetwork network) throws InterruptedException {
         final ClusterLedger writer = nodes.getLast().ledger();
         network.cut(List.of(MEMBER_COUNT + 1), List.of(1, 2, MEMBER_COUNT));
         final List<CompletableFuture<Integer>> writes = new ArrayList<>();

@@ -1,14 +1,15 @@
 package io.venation.bench.internal.ledger;
 
-import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Check;
 import io.venation.bench.internal.measure.Datagrams;
+import io.venation.bench.internal.measure.Figure;
+import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
+import io.venation.bench.internal.measure.RoundsCommand;
 import io.venation.bench.internal.measure.Spread;
 import io.venation.bench.internal.store.TreeWork;
 import io.venation.cli.Interruption;
 import io.venation.cli.ReservedPorts;
-import io.venation.cli.VenationCommand;
 import io.venation.host.LowPriority;
 import io.venation.ledger.Epoch;
 import io.venation.ledger.EpochHistory;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,10 +30,8 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.UnsafeBuffer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Measures a ledger with three members: {@code venation bench ledger}. */
 @Command(
@@ -41,14 +41,14 @@ import picocli.CommandLine.Spec;
             "",
             "The members are processes of their own, and a fourth process submits commands of 100 bytes. A majority has each"
                     + " command on disk before its answer. Only Venation encrypts all traffic, and puts several commands into one"
-                    + " message. Each round starts all ledgers anew, one after the other.",
+                    + " message. Each round starts all ledgers anew, one after the other. A rate is the median of the rounds.",
             "",
             "With --entries, the command then fills a map. While a client writes, it hands the ledger over to the same members,"
                     + " and then replaces a member with an empty node. At the end, it kills the leader.",
             "",
             "With --trust nobody, the client is one of the four members. A quorum has each command on disk before its answer."
         })
-public final class BenchLedgerCommand implements VenationCommand {
+public final class BenchLedgerCommand extends RoundsCommand {
     /** Most commands without an answer. */
     static final int WINDOW = 4_000;
 
@@ -63,9 +63,7 @@ public final class BenchLedgerCommand implements VenationCommand {
     private static final int CHECK_COUNT = 200;
     private static final int TREE_BATCH = 1_000;
     private static final String VENATION = "venation";
-
-    @Spec
-    private CommandSpec spec;
+    private static final String SMALL_WINDOW_RATE = "commands_per_s_small_window";
 
     @Option(
             names = "--dir",
@@ -88,13 +86,6 @@ public final class BenchLedgerCommand implements VenationCommand {
                     "Seconds of load before the measurements (default ${DEFAULT-VALUE}). The warm-up with receipts takes twice as long."
                             + " If the members share two cores, their JVMs need this time to compile.")
     private int warmUpSeconds;
-
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            defaultValue = "3",
-            description = "Rounds; the result is the median (default ${DEFAULT-VALUE}).")
-    private int rounds;
 
     @Option(
             names = "--entries",
@@ -127,16 +118,15 @@ public final class BenchLedgerCommand implements VenationCommand {
             description = "Seconds for which --trust nobody pauses a member (default ${DEFAULT-VALUE}).")
     private int pauseSeconds;
 
-    @Option(names = "--json", description = "Print a JSON array instead of text.")
-    private boolean json;
-
-    private BenchOutput output;
-    private final Map<String, Figure> figures = new LinkedHashMap<>();
+    private final Figures<String> rates = new Figures<>();
+    private final Map<String, Histogram> latencies = new HashMap<>();
     private final SplittableRandom random = new SplittableRandom(1);
     private final LedgerLoad load = new LedgerLoad(random);
 
     /** Called by picocli. */
-    public BenchLedgerCommand() {}
+    public BenchLedgerCommand() {
+        super(3);
+    }
 
     /** Starts a ledger whose state machine does nothing. */
     @FunctionalInterface
@@ -144,20 +134,8 @@ public final class BenchLedgerCommand implements VenationCommand {
         MeasuredLedger run(Path folder, int port) throws IOException, InterruptedException;
     }
 
-    /** The results of a ledger in all rounds. */
-    private static final class Figure {
-        private final double[] perSecond;
-        private final double[] smallPerSecond;
-        private final Histogram times = new Histogram(TimeUnit.MINUTES.toMicros(1), 3);
-
-        Figure(final int rounds) {
-            perSecond = new double[rounds];
-            smallPerSecond = new double[rounds];
-        }
-    }
-
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    protected void run() throws IOException, InterruptedException {
         if (!(seconds > 0)
                 || rounds < 1
                 || pauseSeconds < 1
@@ -168,7 +146,6 @@ public final class BenchLedgerCommand implements VenationCommand {
                     spec.commandLine(),
                     "--seconds must be above 0, --rounds, --hand-overs and --pause at least 1, --warm-up and --entries at least 0");
         }
-        output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());
         output.line(
                 "Aeron Cluster: %s",
@@ -191,8 +168,6 @@ public final class BenchLedgerCommand implements VenationCommand {
                 }
             }
         }
-        output.finish();
-        return 0;
     }
 
     private void compare(final Path folder, final int port) throws IOException, InterruptedException {
@@ -206,7 +181,7 @@ public final class BenchLedgerCommand implements VenationCommand {
         } else {
             ledgers.put("strangers", (path, first) -> new VenationLedger(path, first, false, Epoch.Trust.NOBODY));
         }
-        for (int round = 0; round < rounds; round++) {
+        rates.measure(0, rounds, round -> {
             for (final Map.Entry<String, Start> each : ledgers.entrySet()) {
                 Interruption.require();
                 try (ProcessDirectory logs = ProcessDirectory.create(folder);
@@ -223,20 +198,25 @@ public final class BenchLedgerCommand implements VenationCommand {
                     }
                 }
             }
-        }
+        });
         output.line(
                 "%-20s %12s %25s %13s %9s %9s",
                 "", "commands/s", "min..max", SMALL_WINDOW + " at a time", "p50, ms", "p99, ms");
-        figures.forEach(this::row);
+        rates.forEach(this::row);
     }
 
     /** Measures one command at a time, as at the end of the warm-up. Then measures many at a time. */
     private void measure(final MeasuredLedger ledger, final String variant, final int round) {
-        final Figure figure = figures.computeIfAbsent(variant, name -> new Figure(rounds));
-        load.run(ledger, 1, seconds, figure.times);
-        figure.perSecond[round] = load.run(ledger, WINDOW, seconds, null);
-        figure.smallPerSecond[round] = load.run(ledger, SMALL_WINDOW, seconds, null);
-        output.line("round %d: %-20s %,12.0f commands/s", round + 1, variant, figure.perSecond[round]);
+        load.run(
+                ledger,
+                1,
+                seconds,
+                latencies.computeIfAbsent(variant, _ -> new Histogram(TimeUnit.MINUTES.toMicros(1), 3)));
+        rates.add(variant, load.run(ledger, WINDOW, seconds, null));
+        rates.add(variant, SMALL_WINDOW_RATE, load.run(ledger, SMALL_WINDOW, seconds, null));
+        output.line(
+                "round %d: %-20s %,12.0f commands/s",
+                round + 1, variant, rates.get(variant).last());
     }
 
     /**
@@ -253,19 +233,15 @@ public final class BenchLedgerCommand implements VenationCommand {
     }
 
     private void row(final String variant, final Figure figure) {
-        Arrays.sort(figure.perSecond);
-        final double median = Spread.of(figure.perSecond).median();
-        final double smallMedian = Spread.of(figure.smallPerSecond).median();
-        final double medianMs = figure.times.getValueAtPercentile(50) / 1e3;
-        final double slowMs = figure.times.getValueAtPercentile(99) / 1e3;
+        final double smallMedian = rates.row(variant).get(SMALL_WINDOW_RATE).median();
+        final double medianMs = latencies.get(variant).getValueAtPercentile(50) / 1e3;
+        final double slowMs = latencies.get(variant).getValueAtPercentile(99) / 1e3;
         output.line(
                 "%-20s %,12.0f %,12.0f..%-,11.0f %,13.0f %9.2f %9.2f",
-                variant, median, figure.perSecond[0], figure.perSecond[rounds - 1], smallMedian, medianMs, slowMs);
+                variant, figure.median(), figure.min(), figure.max(), smallMedian, medianMs, slowMs);
         final Map<String, Object> row = output.row("ledger", variant);
-        row.put("commands_per_s", median);
-        row.put("commands_per_s_min", figure.perSecond[0]);
-        row.put("commands_per_s_max", figure.perSecond[rounds - 1]);
-        row.put("commands_per_s_small_window", smallMedian);
+        figure.put(row, "commands_per_s", "commands_per_s_min", "commands_per_s_max");
+        row.put(SMALL_WINDOW_RATE, smallMedian);
         row.put("p50_ms", medianMs);
         row.put("p99_ms", slowMs);
     }

@@ -11,19 +11,19 @@ import picocli.CommandLine.Model.CommandSpec;
 
 /** Prints the results of a benchmark: lines of text at once, or one JSON array of rows at the end. One thread. */
 public final class BenchOutput {
-    private final Console console;
+    private final CommandSpec spec;
     private final boolean isJson;
     private final List<Map<String, Object>> rows = new ArrayList<>();
 
     public BenchOutput(final CommandSpec spec, final boolean isJson) {
-        console = Console.of(spec);
+        this.spec = spec;
         this.isJson = isJson;
     }
 
     /** Prints a line, unless the output is JSON. */
     public void line(final String format, final Object... arguments) {
         if (!isJson) {
-            console.line(String.format(Locale.ROOT, format, arguments));
+            Console.of(spec).line(String.format(Locale.ROOT, format, arguments));
         }
     }
 
@@ -44,7 +44,7 @@ public final class BenchOutput {
     /** Prints the rows, if the output is JSON. */
     public void finish() {
         if (isJson) {
-            console.line(Json.of(rows));
+            Console.of(spec).line(Json.of(rows));
         }
     }
 }

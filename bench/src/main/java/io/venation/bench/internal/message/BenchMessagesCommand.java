@@ -1,12 +1,11 @@
 package io.venation.bench.internal.message;
 
 import io.venation.aeron.PlaneContext;
-import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Datagrams;
 import io.venation.bench.internal.measure.Machine;
+import io.venation.bench.internal.measure.RoundsCommand;
 import io.venation.cli.Console;
 import io.venation.cli.Interruption;
-import io.venation.cli.VenationCommand;
 import io.venation.cli.internal.option.MtuOption;
 import io.venation.message.MessageLimits;
 import io.venation.nativehash.ProcessDirectory;
@@ -20,10 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.runner.RunnerException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Measures messages on streams, in journals and on links: {@code venation bench messages}. */
 @Command(
@@ -47,7 +44,7 @@ import picocli.CommandLine.Spec;
             "To get Kafka, run this once in the checkout:",
             "  " + BenchMessagesCommand.KAFKA_BUILD
         })
-public final class BenchMessagesCommand implements VenationCommand {
+public final class BenchMessagesCommand extends RoundsCommand {
     static final String KAFKA_BUILD = "mvn -Pkafka -pl bench -am -DskipTests package";
 
     private enum Part {
@@ -68,9 +65,6 @@ public final class BenchMessagesCommand implements VenationCommand {
         }
     }
 
-    @Spec
-    private CommandSpec spec;
-
     @Option(
             names = "--parts",
             paramLabel = "PART",
@@ -86,13 +80,6 @@ public final class BenchMessagesCommand implements VenationCommand {
             defaultValue = "32,100,1000,1048576",
             description = "Lengths of the messages under load (default ${DEFAULT-VALUE}).")
     private List<Integer> lengths;
-
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            defaultValue = "6",
-            description = "Rounds (default ${DEFAULT-VALUE}).")
-    private int rounds;
 
     @Option(
             names = "--millis",
@@ -164,14 +151,13 @@ public final class BenchMessagesCommand implements VenationCommand {
     @Option(names = "--dir", paramLabel = "DIR", description = "Folder for the files (default: the temporary folder).")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
 
-    @Option(names = "--json", description = "Print a JSON array instead of a table.")
-    private boolean json;
-
     /** Called by picocli. */
-    public BenchMessagesCommand() {}
+    public BenchMessagesCommand() {
+        super(6);
+    }
 
     @Override
-    public Integer call() throws IOException, InterruptedException, ExecutionException, RunnerException {
+    protected void run() throws IOException, InterruptedException, ExecutionException, RunnerException {
         checkOptions();
         if (kafkaLib == null && ClassPath.hasJar(KafkaCluster.defaultLib(), KafkaCluster.JAR_PREFIX)) {
             kafkaLib = KafkaCluster.defaultLib();
@@ -179,7 +165,6 @@ public final class BenchMessagesCommand implements VenationCommand {
         if (kafkaLib == null && parts.contains(Part.REPLICATED)) {
             Console.of(spec).error("this build has no Kafka. To get its rows, run in the checkout: " + KAFKA_BUILD);
         }
-        final BenchOutput output = new BenchOutput(spec, json);
         output.line("%s, %s", Machine.describe(), Machine.kernels());
         Interruption.defer();
         for (final Part part : parts) {
@@ -192,15 +177,12 @@ public final class BenchMessagesCommand implements VenationCommand {
                                 TimeUnit.MILLISECONDS.toNanos(millis),
                                 TimeUnit.SECONDS.toNanos(warmUpSeconds),
                                 (long) mebibytes << 20,
-                                folder.path()),
-                        output);
+                                folder.path()));
             }
         }
-        output.finish();
-        return 0;
     }
 
-    private void measure(final Part part, final Plan plan, final BenchOutput output)
+    private void measure(final Part part, final Plan plan)
             throws IOException, InterruptedException, ExecutionException, RunnerException {
         switch (part) {
             case IPC -> IpcRate.measure(plan, output);

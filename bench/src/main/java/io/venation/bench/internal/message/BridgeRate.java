@@ -4,6 +4,7 @@ import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.ClassCaches;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.ProcessorTimes;
+import io.venation.bench.internal.measure.Rounds;
 import io.venation.bench.internal.measure.ThreadTable;
 import io.venation.bench.internal.wan.EmulatedLine;
 import io.venation.cli.Console;
@@ -44,7 +45,7 @@ final class BridgeRate {
     private final long countLimit;
 
     private final long warmUpCountLimit;
-    private final Figures figures = new Figures();
+    private final RatioTable figures = new RatioTable();
     /** Mean time for a message, by variant and thread. */
     private final Map<String, Map<String, Double>> threads = new LinkedHashMap<>();
 
@@ -69,10 +70,10 @@ final class BridgeRate {
             ClassCaches.await(console, List.of(Path.of(launcher)));
         }
         final Path emulator = EmulatedLine.compile(plan.folder());
-        for (int round = 1; round <= plan.rounds(); round++) {
-            turn(Figures.VENATION, emulator, round);
-            turn(ARCHIVE, emulator, round);
-        }
+        Rounds.run(0, plan.rounds(), round -> {
+            turn(RatioTable.VENATION, emulator, round + 1);
+            turn(ARCHIVE, emulator, round + 1);
+        });
         print(output);
     }
 
@@ -142,7 +143,7 @@ final class BridgeRate {
         times.sample();
         final double processorSeconds = times.seconds();
         final double rate = count / seconds;
-        figures.add(path.name(), LENGTH, variant, rate, Figures.RATE);
+        figures.add(path.name(), LENGTH, variant, rate, RatioTable.RATE);
         if (path.wan() != null) {
             figures.add(
                     path.name() + "-share",

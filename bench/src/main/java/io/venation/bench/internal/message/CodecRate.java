@@ -15,7 +15,7 @@ final class CodecRate {
     private CodecRate() {}
 
     static void measure(final Plan plan, final BenchOutput output) throws RunnerException {
-        final Figures figures = new Figures();
+        final RatioTable figures = new RatioTable();
         for (final int length : plan.lengths()) {
             run(plan, figures, "batch", length, CodecBenchmark.messageCount(length));
             run(plan, figures, "lone", length, 1);
@@ -24,7 +24,7 @@ final class CodecRate {
     }
 
     private static void run(
-            final Plan plan, final Figures figures, final String method, final int length, final int messageCount)
+            final Plan plan, final RatioTable figures, final String method, final int length, final int messageCount)
             throws RunnerException {
         final RunResult result = new Runner(new OptionsBuilder()
                         .include(Pattern.quote(CodecBenchmark.class.getName() + "." + method))
@@ -43,9 +43,9 @@ final class CodecRate {
             figures.add(
                     "codec-" + method,
                     length,
-                    Figures.VENATION,
+                    RatioTable.VENATION,
                     iteration.getPrimaryResult().getScore(),
-                    Figures.RATE);
+                    RatioTable.RATE);
         }
     }
 }

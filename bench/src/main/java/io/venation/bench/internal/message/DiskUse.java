@@ -14,7 +14,7 @@ final class DiskUse {
     static void measure(final Plan plan, final BenchOutput output, final int loneCount)
             throws IOException, InterruptedException, ExecutionException {
         final Path directory = plan.folder().resolve("journal");
-        final Figures figures = new Figures();
+        final RatioTable figures = new RatioTable();
         LinkLog.durable(directory).close();
         final long emptyBytes = delete(directory);
         for (final int length : plan.lengths()) {
@@ -26,7 +26,7 @@ final class DiskUse {
             figures.add(
                     "disk-load",
                     length,
-                    Figures.VENATION,
+                    RatioTable.VENATION,
                     (delete(directory) - emptyBytes) / payloadBytes,
                     "times the payload");
         }
@@ -37,7 +37,7 @@ final class DiskUse {
         figures.add(
                 "disk-lone",
                 Payload.TYPICAL_LENGTH,
-                Figures.VENATION,
+                RatioTable.VENATION,
                 loneBytes - Payload.TYPICAL_LENGTH,
                 "bytes beyond the payload");
         figures.print(

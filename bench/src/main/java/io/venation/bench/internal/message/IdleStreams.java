@@ -48,7 +48,11 @@ final class IdleStreams {
     }
 
     private static void add(
-            final Figures figures, final String variant, final LinkSites sites, final long usedNs, final long startNs)
+            final RatioTable figures,
+            final String variant,
+            final LinkSites sites,
+            final long usedNs,
+            final long startNs)
             throws IOException {
         final double percent = 100.0 * (sites.processorNs() - usedNs) / (System.nanoTime() - startNs);
         figures.add("idle-processor", Payload.TYPICAL_LENGTH, variant, percent, "% of a core");

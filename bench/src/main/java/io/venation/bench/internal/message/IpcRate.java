@@ -46,7 +46,7 @@ final class IpcRate {
                                         way.length,
                                         way.variant,
                                         Throughput.burstPerSecond(threads, way, plan.turnNs()),
-                                        Figures.RATE);
+                                        RatioTable.RATE);
                             }
                         })
                         .print(output, "IPC, from one thread to another. Only Venation seals and verifies");
@@ -113,7 +113,7 @@ final class IpcRate {
         private final MessageHandler handler = (buffer, offset, count, _) -> check(buffer, offset, count);
 
         Verified(final LatticePlane plane, final int streamId, final int length) {
-            super(Figures.VENATION, length);
+            super(RatioTable.VENATION, length);
             subscription = plane.addMessageSubscription(AeronWays.IPC, streamId);
             publication = plane.addMessagePublication(AeronWays.IPC, streamId);
             Progress.await("a connection", publication::isConnected);

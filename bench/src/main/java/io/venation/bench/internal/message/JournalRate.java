@@ -18,9 +18,9 @@ final class JournalRate {
         final Path directory = plan.folder().resolve("log");
         plan.repeat(figures -> {
                     for (final int length : plan.lengths()) {
-                        for (final String variant : List.of(Figures.VENATION, "peer:chronicle-queue")) {
+                        for (final String variant : List.of(RatioTable.VENATION, "peer:chronicle-queue")) {
                             Machine.settle();
-                            try (MessageLog log = variant.equals(Figures.VENATION)
+                            try (MessageLog log = variant.equals(RatioTable.VENATION)
                                     ? LinkLog.durable(directory)
                                     : new ChronicleLog(directory)) {
                                 figures.add(
@@ -28,7 +28,7 @@ final class JournalRate {
                                         length,
                                         variant,
                                         log.turn(length, plan.turnNs(), plan.byteLimit()),
-                                        Figures.RATE);
+                                        RatioTable.RATE);
                             }
                             IoUtil.delete(directory.toFile(), false);
                         }

@@ -1,6 +1,7 @@
 package io.venation.bench.internal.message;
 
 import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.measure.Rounds;
 import io.venation.cli.Interruption;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,7 +31,7 @@ public final class LoneLatency {
     /** Measures rounds of {@code count} messages in an empty folder. */
     public static void measure(final Path folder, final int rounds, final int count, final BenchOutput output)
             throws IOException, InterruptedException, ExecutionException {
-        final Figures figures = new Figures();
+        final RatioTable figures = new RatioTable();
         final Payload payload = new Payload(Payload.TYPICAL_LENGTH);
         final ByteBuffer bytes = ByteBuffer.allocateDirect(Payload.TYPICAL_LENGTH);
         try (LinkSites sites = new LinkSites(folder.resolve("link"), 1);
@@ -46,8 +47,8 @@ public final class LoneLatency {
                     Interruption.require();
                     message.run();
                 }
-                for (int round = 0; round < rounds; round++) {
-                    turn(figures, Figures.VENATION, count, message);
+                Rounds.run(0, rounds, _ -> {
+                    turn(figures, RatioTable.VENATION, count, message);
                     log.readBack();
                     turn(figures, "fsync-append", count, () -> {
                         file.write(bytes.clear());
@@ -57,7 +58,7 @@ public final class LoneLatency {
                         file.write(bytes.clear(), 0);
                         file.force(false);
                     });
-                }
+                });
             }
         }
         figures.print(
@@ -66,7 +67,7 @@ public final class LoneLatency {
                         + Files.getFileStore(folder).type());
     }
 
-    private static void turn(final Figures figures, final String variant, final int count, final Step step)
+    private static void turn(final RatioTable figures, final String variant, final int count, final Step step)
             throws IOException, InterruptedException {
         final Histogram timesNs = new Histogram(3);
         final SplittableRandom random = new SplittableRandom(count);

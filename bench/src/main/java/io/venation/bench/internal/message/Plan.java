@@ -1,5 +1,6 @@
 package io.venation.bench.internal.message;
 
+import io.venation.bench.internal.measure.Rounds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +20,7 @@ record Plan(List<Integer> lengths, int rounds, long turnNs, long warmUpNs, long 
     /** Gives each variant one turn. */
     @FunctionalInterface
     interface Round {
-        void run(Figures figures) throws IOException, InterruptedException, ExecutionException;
+        void run(RatioTable figures) throws IOException, InterruptedException, ExecutionException;
     }
 
     Plan longer(final int turnFactor, final int warmUpFactor) {
@@ -27,15 +28,13 @@ record Plan(List<Integer> lengths, int rounds, long turnNs, long warmUpNs, long 
     }
 
     /** Warms up, and returns the figures of the rounds after that. */
-    Figures repeat(final Round round) throws IOException, InterruptedException, ExecutionException {
+    RatioTable repeat(final Round round) throws IOException, InterruptedException, ExecutionException {
         final long startNs = System.nanoTime();
         while (System.nanoTime() - startNs < warmUpNs) {
-            round.run(new Figures());
+            round.run(new RatioTable());
         }
-        final Figures figures = new Figures();
-        for (int i = 0; i < rounds; i++) {
-            round.run(figures);
-        }
+        final RatioTable figures = new RatioTable();
+        Rounds.run(0, rounds, _ -> round.run(figures));
         return figures;
     }
 }

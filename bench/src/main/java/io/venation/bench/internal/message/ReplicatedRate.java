@@ -35,9 +35,9 @@ record ReplicatedRate(int mtu, Path kafkaLib, int kafkaBatchLength) {
                                 figures.add(
                                         "replicated",
                                         length,
-                                        Figures.VENATION,
+                                        RatioTable.VENATION,
                                         link.turn(length, plan.turnNs(), plan.byteLimit()),
-                                        Figures.RATE);
+                                        RatioTable.RATE);
                                 if (kafkaLib != null) {
                                     Machine.settle();
                                     figures.add(
@@ -45,7 +45,7 @@ record ReplicatedRate(int mtu, Path kafkaLib, int kafkaBatchLength) {
                                             length,
                                             "peer:kafka",
                                             kafka.turn(length, plan.turnNs(), plan.byteLimit()),
-                                            Figures.RATE);
+                                            RatioTable.RATE);
                                 }
                             }
                         })

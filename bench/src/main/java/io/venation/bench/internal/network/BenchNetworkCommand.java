@@ -1,16 +1,17 @@
 package io.venation.bench.internal.network;
 
 import io.venation.aeron.EmbeddedDriver;
-import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Check;
 import io.venation.bench.internal.measure.Datagrams;
+import io.venation.bench.internal.measure.Figure;
+import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.MemberProcesses;
+import io.venation.bench.internal.measure.RoundsCommand;
 import io.venation.bench.internal.measure.Spread;
 import io.venation.cam.ShardMap;
 import io.venation.cli.Interruption;
 import io.venation.cli.ReservedPorts;
-import io.venation.cli.VenationCommand;
 import io.venation.frame.LatticeFrame;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
@@ -37,15 +38,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Compares the store of a network with a sync between two processes: {@code venation bench network}. */
 @Command(
@@ -58,7 +56,7 @@ import picocli.CommandLine.Spec;
                     + "The times are those that the commands report. Then one node is away for some time, and another one is "
                     + "lost. At the end, single frames are written, and read through a node that does not hold them."
         })
-public final class BenchNetworkCommand implements VenationCommand {
+public final class BenchNetworkCommand extends RoundsCommand {
     /** The others replace a node that has been gone for this time, and for 1 s more with each 20 MiB of the file. */
     private static final long GRACE_MS = 10_000;
     /** Single frames that are written and read. */
@@ -67,9 +65,6 @@ public final class BenchNetworkCommand implements VenationCommand {
     private static final int WARM_UP_COUNT = 2_500;
     /** The node through which files and frames are read. */
     private static final int READER = 1;
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Folder for the files (default: the temporary folder).")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
@@ -81,28 +76,19 @@ public final class BenchNetworkCommand implements VenationCommand {
             description = "Size of the file (default ${DEFAULT-VALUE} MiB).")
     private int mebibytes;
 
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            defaultValue = "3",
-            description = "Rounds (default ${DEFAULT-VALUE}).")
-    private int rounds;
-
-    @Option(names = "--json", description = "Print a JSON array instead of text.")
-    private boolean json;
-
     private final SplittableRandom random = new SplittableRandom(12_288);
-    private BenchOutput output;
+    private final Figures<String> seconds = new Figures<>();
 
     /** Called by picocli. */
-    public BenchNetworkCommand() {}
+    public BenchNetworkCommand() {
+        super(3);
+    }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    protected void run() throws IOException, InterruptedException {
         if (mebibytes < 1 || rounds < 1) {
             throw new ParameterException(spec.commandLine(), "--mib and --rounds must be at least 1");
         }
-        output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());
         output.line(
                 "snapshot sync and StoreClient: %s",
@@ -117,8 +103,6 @@ public final class BenchNetworkCommand implements VenationCommand {
             measureAbsence(folder.path(), nodes);
             measureFrames(folder.path(), nodes, server, ports.first());
         }
-        output.finish();
-        return 0;
     }
 
     private long graceMs() {
@@ -133,8 +117,7 @@ public final class BenchNetworkCommand implements VenationCommand {
         final Path target = folder.resolve("target");
         final String source = folder.resolve("source").toString();
         final String served = "127.0.0.1:" + (port + 5);
-        final Map<String, double[]> seconds = new LinkedHashMap<>();
-        for (int round = 0; round < rounds; round++) {
+        seconds.measure(0, rounds, round -> {
             Machine.writeRandom(file, mebibytes, random);
             final String root = (String) Machine.venation("store", "put", file.toString(), "--store", source)
                     .get("root");
@@ -143,43 +126,38 @@ public final class BenchNetworkCommand implements VenationCommand {
                 server.awaitReport(0, "until interrupted");
             }
             Machine.settle();
-            add(seconds, "snapshot sync", round, Machine.venation("snapshot", "sync", served, target.toString(), root));
+            add("snapshot sync", Machine.venation("snapshot", "sync", served, target.toString(), root));
             Machine.run("rm", "-rf", target.toString());
             Machine.settle();
-            add(seconds, "put", round, nodes.put(file));
+            add("put", nodes.put(file));
             nodes.awaitCopies();
             final long receivedCount = nodes.receivedCount();
-            add(seconds, "put again", round, nodes.put(file));
+            add("put again", nodes.put(file));
             final long moved = nodes.receivedCount() - receivedCount;
             Check.that(moved == 0, "the second put has moved " + moved + " frames");
-            add(seconds, "get", round, nodes.run(READER, "store", "get", root, target.toString()));
+            add("get", nodes.run(READER, "store", "get", root, target.toString()));
             Check.that(Files.mismatch(file, target) == -1, "the file differs");
             Files.delete(target);
-        }
-        report(seconds, "snapshot sync", null);
-        report(seconds, "put", "snapshot sync");
-        report(seconds, "put again", "put");
-        report(seconds, "get", "snapshot sync");
+        });
+        report("snapshot sync", null);
+        report("put", "snapshot sync");
+        report("put again", "put");
+        report("get", "snapshot sync");
     }
 
     /** Prints the times of a step, and their ratios to those of another step in the same rounds. The other step can be null. */
-    private void report(final Map<String, double[]> seconds, final String what, final String other) {
-        final double[] times = seconds.get(what);
-        final double median = Spread.of(times).median();
-        String text = String.format(Locale.ROOT, "%s s, %.0f MB/s", Spread.of(times), mebibytes * 1.048576 / median);
+    private void report(final String what, final String other) {
+        final Figure times = seconds.get(what);
+        String text =
+                String.format(Locale.ROOT, "%s s, %.0f MB/s", times.spread(), mebibytes * 1.048576 / times.median());
         if (other != null) {
-            final double[] ratios = new double[rounds];
-            Arrays.setAll(ratios, round -> times[round] / seconds.get(other)[round]);
-            text += ", " + Spread.of(ratios) + " x " + other;
+            text += ", " + times.over(seconds.get(other)).spread() + " x " + other;
         }
-        row(what, "seconds", median, "%s", text);
+        row(what, "seconds", times.median(), "%s", text);
     }
 
-    private static void add(
-            final Map<String, double[]> seconds, final String what, final int round, final Map<String, Object> report) {
-        final double[] times = Arrays.copyOf(seconds.getOrDefault(what, new double[0]), round + 1);
-        times[round] = ((Number) report.get("seconds")).doubleValue();
-        seconds.put(what, times);
+    private void add(final String what, final Map<String, Object> report) {
+        seconds.add(what, ((Number) report.get("seconds")).doubleValue());
     }
 
     // ---- single frames

@@ -5,17 +5,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.LatticePlane;
 import io.venation.aeron.PlaneContext;
-import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Check;
 import io.venation.bench.internal.measure.Datagrams;
+import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.MemberProcesses;
+import io.venation.bench.internal.measure.RoundsCommand;
 import io.venation.bench.internal.measure.Spread;
 import io.venation.bench.internal.stream.AeronWays;
 import io.venation.bench.internal.stream.PingPong;
 import io.venation.cli.Interruption;
 import io.venation.cli.ReservedPorts;
-import io.venation.cli.VenationCommand;
 import io.venation.host.NodeClient;
 import io.venation.host.NodeDirectory;
 import io.venation.nativehash.ProcessDirectory;
@@ -30,10 +30,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Measures a broadcast to five nodes, and the cost of an idle node: {@code venation bench nodes}. */
 @Command(
@@ -46,7 +44,7 @@ import picocli.CommandLine.Spec;
                     + " neighbours, and all are idle. Their traffic is that of the loopback interface, so stop other programs"
                     + " that use it."
         })
-public final class BenchNodesCommand implements VenationCommand {
+public final class BenchNodesCommand extends RoundsCommand {
     private static final int BROADCAST_NODE_COUNT = 5;
     private static final int IDLE_NODE_COUNT = 9;
     private static final int DEADLINE_MS = 30_000;
@@ -57,9 +55,6 @@ public final class BenchNodesCommand implements VenationCommand {
     private static final long POLL_MS = 50;
     private static final long JOIN_NS = TimeUnit.MINUTES.toNanos(2);
     private static final Path LOOPBACK_BYTES = Path.of("/sys/class/net/lo/statistics/tx_bytes");
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(
             names = "--messages",
@@ -76,13 +71,6 @@ public final class BenchNodesCommand implements VenationCommand {
     private int warmUpCount;
 
     @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            defaultValue = "5",
-            description = "Rounds (default ${DEFAULT-VALUE}).")
-    private int rounds;
-
-    @Option(
             names = "--idle",
             paramLabel = "SECONDS",
             defaultValue = "30",
@@ -90,25 +78,22 @@ public final class BenchNodesCommand implements VenationCommand {
                     "Duration of the idle measurement, after an equal wait (default ${DEFAULT-VALUE}); 0 for none.")
     private int idleSeconds;
 
-    @Option(names = "--json", description = "Print a JSON array instead of text.")
-    private boolean json;
-
     private final List<NodeClient> clients = new ArrayList<>();
-    private BenchOutput output;
     private Path folder;
     private int port;
     private int sentCount;
 
     /** Called by picocli. */
-    public BenchNodesCommand() {}
+    public BenchNodesCommand() {
+        super(5);
+    }
 
     @Override
-    public Integer call() throws IOException, InterruptedException, ExecutionException {
+    protected void run() throws IOException, InterruptedException, ExecutionException {
         requireAtLeast("--messages", messageCount, 1);
         requireAtLeast("--rounds", rounds, 1);
         requireAtLeast("--warm-up", warmUpCount, 0);
         requireAtLeast("--idle", idleSeconds, 0);
-        output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());
         output.line(
                 "raw Aeron: %s",
@@ -129,8 +114,6 @@ public final class BenchNodesCommand implements VenationCommand {
         } finally {
             CloseHelper.quietCloseAll(clients);
         }
-        output.finish();
-        return 0;
     }
 
     private void requireAtLeast(final String option, final int value, final int least) {
@@ -182,10 +165,9 @@ public final class BenchNodesCommand implements VenationCommand {
         for (int i = 0; i < warmUpCount; i++) {
             tellMs();
         }
-        final double[] toldMs = new double[rounds];
-        final double[] rawMs = new double[rounds];
-        for (int round = 0; round < rounds; round++) {
-            toldMs[round] = medianMs();
+        final Figures<String> ms = new Figures<>();
+        ms.measure(0, rounds, _ -> {
+            ms.add("tell", medianMs());
             try (LatticePlane plane = LatticePlane.launch()) { // its driver must not run beside the nodes
                 final long roundTripNs = new PingPong(AeronWays.loopback(), AeronWays.loopback())
                         .measure(
@@ -194,11 +176,10 @@ public final class BenchNodesCommand implements VenationCommand {
                                 ROUND_TRIPS_PER_SECOND,
                                 TimeUnit.MILLISECONDS.toNanos(PAUSE_MS * messageCount / 2))
                         .getValueAtPercentile(50);
-                rawMs[round] = BROADCAST_NODE_COUNT * roundTripNs / 1e6;
+                ms.add("five raw Aeron round trips", BROADCAST_NODE_COUNT * roundTripNs / 1e6);
             }
-        }
-        row("tell", Spread.of(toldMs));
-        row("five raw Aeron round trips", Spread.of(rawMs));
+        });
+        ms.forEach((variant, figure) -> row(variant, figure.spread()));
     }
 
     private double medianMs() throws IOException, InterruptedException {

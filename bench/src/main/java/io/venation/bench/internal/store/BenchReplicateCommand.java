@@ -1,14 +1,13 @@
 package io.venation.bench.internal.store;
 
 import io.venation.bench.internal.lan.Build;
-import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.ClassCaches;
+import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
-import io.venation.bench.internal.measure.Spread;
+import io.venation.bench.internal.measure.RoundsCommand;
 import io.venation.bench.internal.wan.EmulatedLine;
 import io.venation.cli.Console;
 import io.venation.cli.Interruption;
-import io.venation.cli.VenationCommand;
 import io.venation.nativehash.ProcessDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,10 +18,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Compares verified copies with {@code cp} and {@code rsync}: {@code venation bench replicate}. */
 @Command(
@@ -40,7 +37,10 @@ import picocli.CommandLine.Spec;
             "The part `file` uses the time that replicate reports, without the start of the JVM. The other times are those of "
                     + "whole commands."
         })
-public final class BenchReplicateCommand implements VenationCommand {
+public final class BenchReplicateCommand extends RoundsCommand {
+    private static final String CP = "peer:cp+sync";
+    private static final String REPLICATE = "replicate";
+
     private enum Part {
         FILE,
         FIRST_COPY,
@@ -53,9 +53,6 @@ public final class BenchReplicateCommand implements VenationCommand {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(
             names = "--parts",
@@ -89,21 +86,13 @@ public final class BenchReplicateCommand implements VenationCommand {
             description = "Size of the file in the part `file` (default ${DEFAULT-VALUE} MiB).")
     private int mebibytes;
 
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            defaultValue = "5",
-            description = "Rounds (default ${DEFAULT-VALUE}).")
-    private int rounds;
-
-    @Option(names = "--json", description = "Print a JSON array instead of a table.")
-    private boolean json;
-
     /** Called by picocli. */
-    public BenchReplicateCommand() {}
+    public BenchReplicateCommand() {
+        super(5);
+    }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    protected void run() throws IOException, InterruptedException {
         if (rounds < 1 || mebibytes < 1 || fileCount < 1 || insertionMegabytes < 1) {
             throw new ParameterException(
                     spec.commandLine(), "--rounds, --mib, --files and --insertion-mb must be at least 1");
@@ -111,7 +100,6 @@ public final class BenchReplicateCommand implements VenationCommand {
         if (parts.isEmpty()) {
             throw new ParameterException(spec.commandLine(), "--parts must name at least one part");
         }
-        final BenchOutput output = new BenchOutput(spec, json);
         Interruption.defer();
         try (ProcessDirectory folder = ProcessDirectory.create(directory)) {
             output.line("%s", Machine.describe());
@@ -123,16 +111,14 @@ public final class BenchReplicateCommand implements VenationCommand {
             }
             for (final Part part : EnumSet.copyOf(parts)) {
                 switch (part) {
-                    case FILE -> copyFile(folder.path(), output);
+                    case FILE -> copyFile(folder.path());
                     case FIRST_COPY -> comparison.firstCopy();
                     case UNCHANGED -> comparison.unchanged();
                     case INSERTION -> comparison.insertion(insertionMegabytes * 1_000_000L);
                     case STORE_SIZE -> comparison.storeSize();
                 }
             }
-            output.finish();
         }
-        return 0;
     }
 
     private boolean timesWholeCommands() {
@@ -148,28 +134,31 @@ public final class BenchReplicateCommand implements VenationCommand {
         return hasRsync;
     }
 
-    private void copyFile(final Path folder, final BenchOutput output) throws IOException, InterruptedException {
+    private void copyFile(final Path folder) throws IOException, InterruptedException {
         final Path source = folder.resolve("source");
         final Path target = folder.resolve("target");
         Machine.writeRandom(source, mebibytes, new SplittableRandom(12_288));
-        final double[] copySeconds = new double[rounds];
-        final double[] replicateSeconds = new double[rounds];
-        for (int round = 0; round < rounds; round++) {
+        final Figures<String> seconds = new Figures<>();
+        seconds.measure(0, rounds, round -> {
             clear(target);
             final long startNs = System.nanoTime();
             Machine.run("cp", source.toString(), target.toString());
             Machine.run("sync", target.toString());
-            copySeconds[round] = (System.nanoTime() - startNs) / 1e9;
+            final double copySeconds = (System.nanoTime() - startNs) / 1e9;
+            seconds.add(CP, copySeconds);
             clear(target);
-            replicateSeconds[round] = replicate(source, target);
-            output.line(
-                    "round %d: cp + sync %.3f s, replicate %.3f s, ratio %.3f",
-                    round + 1,
-                    copySeconds[round],
-                    replicateSeconds[round],
-                    replicateSeconds[round] / copySeconds[round]);
-        }
-        report(output, copySeconds, replicateSeconds);
+            seconds.add(REPLICATE, replicate(source, target));
+            print("round " + (round + 1), copySeconds, seconds.get(REPLICATE).last());
+        });
+        seconds.forEach((variant, figure) -> {
+            final Map<String, Object> row = output.row(REPLICATE, variant);
+            figure.put(row, "seconds", "seconds_min", "seconds_max");
+            row.put("gb_per_s", mebibytes * 1048576.0 / figure.median() / 1e9);
+        });
+        print(
+                "median of " + rounds,
+                seconds.get(CP).median(),
+                seconds.get(REPLICATE).median());
         Files.delete(source);
         Files.delete(target);
     }
@@ -184,22 +173,7 @@ public final class BenchReplicateCommand implements VenationCommand {
         return ((Number) summary.get("seconds")).doubleValue();
     }
 
-    private void report(final BenchOutput output, final double[] copySeconds, final double[] replicateSeconds) {
-        final double ratio =
-                Spread.of(replicateSeconds).median() / Spread.of(copySeconds).median();
-        final double bytes = mebibytes * 1048576.0;
-        putTimes(output.row("replicate", "peer:cp+sync"), bytes, copySeconds);
-        putTimes(output.row("replicate", "replicate"), bytes, replicateSeconds);
-        output.line(
-                "median of %d: cp + sync %.3f s, replicate %.3f s, ratio %.3f",
-                rounds,
-                Spread.of(copySeconds).median(),
-                Spread.of(replicateSeconds).median(),
-                ratio);
-    }
-
-    private static void putTimes(final Map<String, Object> row, final double bytes, final double[] seconds) {
-        RsyncComparison.putTimes(row, seconds);
-        row.put("gb_per_s", bytes / Spread.of(seconds).median() / 1e9);
+    private void print(final String label, final double cp, final double replicate) {
+        output.line("%s: cp + sync %.3f s, replicate %.3f s, ratio %.3f", label, cp, replicate, replicate / cp);
     }
 }

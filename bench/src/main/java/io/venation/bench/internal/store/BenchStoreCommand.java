@@ -1,12 +1,10 @@
 package io.venation.bench.internal.store;
 
-import com.sun.management.ThreadMXBean;
 import io.venation.bench.internal.measure.Check;
+import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
-import io.venation.cli.Console;
+import io.venation.bench.internal.measure.RoundsCommand;
 import io.venation.cli.Interruption;
-import io.venation.cli.Json;
-import io.venation.cli.VenationCommand;
 import io.venation.frame.LatticeFrame;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.hashing.FrameKernels;
@@ -16,22 +14,22 @@ import io.venation.store.FrameStore;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.agrona.IoUtil;
 import org.lmdbjava.EnvFlags;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Compares the store of this project with RocksDB, LMDB and a plain file: {@code venation bench store}. */
 @Command(
@@ -58,8 +56,7 @@ import picocli.CommandLine.Spec;
             "                   LMDB return a view, the others a copy",
             "  get verified     find a frame and hash it"
         })
-public final class BenchStoreCommand implements VenationCommand {
-    private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+public final class BenchStoreCommand extends RoundsCommand {
     private static final String STORE = "store";
     private static final String VERIFIED = "store-verified";
     private static final String DAMAGED = "a stored frame does not match its digest";
@@ -67,9 +64,6 @@ public final class BenchStoreCommand implements VenationCommand {
     private static final String FILE = PEER + "file";
     private static final int LOOKUPS = 1_000_000;
     private static final long MEBIBYTE = 1 << 20;
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Folder for the files (default: the temporary folder).")
     private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
@@ -109,26 +103,21 @@ public final class BenchStoreCommand implements VenationCommand {
             description = "Size of the file that is stored twice (default ${DEFAULT-VALUE} MiB).")
     private int fileMebibytes;
 
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            defaultValue = "5",
-            description = "Rounds (default ${DEFAULT-VALUE}).")
-    private int rounds;
-
-    @Option(names = "--json", description = "Print a JSON array instead of a table.")
-    private boolean json;
-
     private final MemorySegment computedKeys =
             Arena.ofAuto().allocate((long) FrameStore.MAX_COUNT * StoreFrames.KEY_LENGTH, Long.BYTES);
-    private final Map<String, StoreFigure> figures = new LinkedHashMap<>();
+    private final Figures<Operation> figures = new Figures<>();
+    /** Further fields of some rows, such as a size, from the last round. */
+    private final Map<Operation, Map<String, Object>> details = new HashMap<>();
+
     private final Map<String, FrameKeeper.Opener> keepers = new LinkedHashMap<>();
 
     /** Called by picocli. */
-    public BenchStoreCommand() {}
+    public BenchStoreCommand() {
+        super(5);
+    }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    protected void run() throws IOException, InterruptedException {
         final int frameCount = (int) (mebibytes * MEBIBYTE / LatticeFrame.LENGTH);
         if (mebibytes < 1
                 || frameCount > StoreFrames.MAX_COUNT
@@ -152,23 +141,22 @@ public final class BenchStoreCommand implements VenationCommand {
             sparse.open();
             sparse.fill();
             sparse.closeStore();
-            for (int round = -1; round < rounds; round++) {
-                hash(round, frames, kernels);
+            figures.measure(1, rounds, _ -> {
+                hash(frames, kernels);
                 for (final String variant : keepers.keySet()) {
-                    keep(round, variant, folder.resolve("kept"), frames);
+                    keep(variant, folder.resolve("kept"), frames);
                     if (variant.startsWith(PEER)) {
-                        keepHashed(round, variant, folder.resolve("kept"), frames, kernels);
+                        keepHashed(variant, folder.resolve("kept"), frames, kernels);
                     }
                 }
                 for (final String variant : keepers.keySet()) {
-                    group(round, variant, folder.resolve("kept"), frames);
+                    group(variant, folder.resolve("kept"), frames);
                 }
-                find(round, sparse);
-                insert(round, folder.resolve("objects"), insertion);
-            }
+                find(sparse);
+                insert(folder.resolve("objects"), insertion);
+            });
         }
-        report(Console.of(spec));
-        return 0;
+        report();
     }
 
     private void addKeepers(final StoreFrames frames, final FrameKernels kernels) {
@@ -185,8 +173,8 @@ public final class BenchStoreCommand implements VenationCommand {
     }
 
     /** Measures hashing alone, which is the first step of a put into the store. */
-    private void hash(final int round, final StoreFrames frames, final FrameKernels kernels) {
-        time(round, "hash", "blake3", frames.count(), LatticeFrame.LENGTH, () -> {
+    private void hash(final StoreFrames frames, final FrameKernels kernels) {
+        time("hash", "blake3", frames.count(), LatticeFrame.LENGTH, () -> {
             for (int first = 0; first < frames.count(); first += batch) {
                 hash(frames, kernels, first, Math.min(batch, frames.count() - first));
             }
@@ -207,15 +195,11 @@ public final class BenchStoreCommand implements VenationCommand {
      * digests with the kernels of this project, and then stores the frames.
      */
     private void keepHashed(
-            final int round,
-            final String variant,
-            final Path folder,
-            final StoreFrames frames,
-            final FrameKernels kernels)
+            final String variant, final Path folder, final StoreFrames frames, final FrameKernels kernels)
             throws IOException, InterruptedException {
         Machine.settle();
         try (FrameKeeper keeper = keepers.get(variant).open(folder)) {
-            time(round, "put hashed", variant, frames.count(), LatticeFrame.LENGTH, () -> {
+            time("put hashed", variant, frames.count(), LatticeFrame.LENGTH, () -> {
                 for (int first = 0; first < frames.count(); first += batch) {
                     final int count = Math.min(batch, frames.count() - first);
                     hash(frames, kernels, first, count);
@@ -227,28 +211,28 @@ public final class BenchStoreCommand implements VenationCommand {
     }
 
     /** Stores all frames, reads them, closes the storage and opens it again. */
-    private void keep(final int round, final String variant, final Path folder, final StoreFrames frames)
+    private void keep(final String variant, final Path folder, final StoreFrames frames)
             throws IOException, InterruptedException {
         final int count = frames.count();
         Machine.settle();
         try (FrameKeeper keeper = keepers.get(variant).open(folder)) {
-            time(round, "put", variant, count, LatticeFrame.LENGTH, () -> putAll(keeper, count));
+            time("put", variant, count, LatticeFrame.LENGTH, () -> putAll(keeper, count));
             if (!variant.equals(FILE)) {
                 final int hashedLength = variant.equals(STORE) ? LatticeFrame.LENGTH : 0;
-                time(round, "put present", variant, count, hashedLength, () -> putAllAgain(keeper, count));
+                time("put present", variant, count, hashedLength, () -> putAllAgain(keeper, count));
             }
             if (!variant.equals(VERIFIED)) {
-                time(round, "get", variant, count, 0, () -> {
+                time("get", variant, count, 0, () -> {
                     for (int i = 0; i < count; i++) {
                         StoreCheck.sameStart(keeper.get(frames.at(i), 0), frames.frame(frames.at(i)));
                     }
                 });
-                time(round, "get verified", variant, count, LatticeFrame.LENGTH, () -> {
+                time("get verified", variant, count, LatticeFrame.LENGTH, () -> {
                     for (int i = 0; i < count; i++) {
                         Check.that(keeper.getVerified(frames.at(i), 1), DAMAGED);
                     }
                 });
-                time(round, "get verified batch", variant, count, LatticeFrame.LENGTH, () -> {
+                time("get verified batch", variant, count, LatticeFrame.LENGTH, () -> {
                     for (int first = 0; first < count; first += batch) {
                         Check.that(keeper.getVerified(first, Math.min(batch, count - first)), DAMAGED);
                     }
@@ -256,20 +240,14 @@ public final class BenchStoreCommand implements VenationCommand {
             }
         }
         if (!variant.equals(VERIFIED) && !variant.equals(FILE)) {
-            open(round, variant, folder, frames);
+            open(variant, folder, frames);
         }
         IoUtil.delete(folder.toFile(), false);
     }
 
-    private void open(final int round, final String variant, final Path folder, final StoreFrames frames) {
+    private void open(final String variant, final Path folder, final StoreFrames frames) {
         final FrameKeeper[] opened = new FrameKeeper[1];
-        time(
-                round,
-                "open",
-                variant,
-                1,
-                0,
-                () -> opened[0] = keepers.get(variant).open(folder));
+        time("open", variant, 1, 0, () -> opened[0] = keepers.get(variant).open(folder));
         try (FrameKeeper keeper = opened[0]) {
             StoreCheck.sameStart(keeper.get(frames.at(0), 0), frames.frame(frames.at(0)));
         }
@@ -290,14 +268,14 @@ public final class BenchStoreCommand implements VenationCommand {
     }
 
     /** Stores all frames while another thread calls fsync at intervals. The measurement ends after the last fsync. */
-    private void group(final int round, final String variant, final Path folder, final StoreFrames frames)
+    private void group(final String variant, final Path folder, final StoreFrames frames)
             throws IOException, InterruptedException {
         Machine.settle();
         final CountDownLatch isAllPut = new CountDownLatch(1);
         try (FrameKeeper keeper = keepers.get(variant).open(folder)) {
             final Thread commit = Thread.ofPlatform().name("commit").start(() -> forceUntil(isAllPut, keeper));
             try {
-                time(round, "put group", variant, frames.count(), LatticeFrame.LENGTH, () -> {
+                time("put group", variant, frames.count(), LatticeFrame.LENGTH, () -> {
                     putAll(keeper, frames.count());
                     keeper.force();
                 });
@@ -320,73 +298,75 @@ public final class BenchStoreCommand implements VenationCommand {
     }
 
     /** Opens the sparse store after a crash and after a regular close, and looks up frames. */
-    private void find(final int round, final SparseIndex sparse) {
-        time(round, "open after crash", "sparse", 1, 0, sparse::openAfterCrash);
+    private void find(final SparseIndex sparse) {
+        final Operation crashed = time("open after crash", "sparse", 1, 0, sparse::openAfterCrash);
         sparse.closeStore();
-        time(round, "open", "sparse", 1, 0, sparse::open);
-        time(round, "get", "sparse", LOOKUPS, 0, () -> sparse.find(LOOKUPS));
-        time(round, "get absent", "sparse", LOOKUPS, 0, () -> sparse.miss(LOOKUPS));
-        if (round >= 0) {
-            figures.get(StoreFigure.name("open after crash", "sparse")).add("index_entries", indexEntries);
-            figures.get(StoreFigure.name("open", "sparse"))
-                    .add("index_entries", indexEntries)
-                    .add("index_bytes_per_frame", (double) sparse.indexBytes() / indexEntries);
-        }
+        final Operation opened = time("open", "sparse", 1, 0, sparse::open);
+        time("get", "sparse", LOOKUPS, 0, () -> sparse.find(LOOKUPS));
+        time("get absent", "sparse", LOOKUPS, 0, () -> sparse.miss(LOOKUPS));
+        details(crashed).put("index_entries", indexEntries);
+        details(opened).put("index_entries", indexEntries);
+        details(opened).put("index_bytes_per_frame", (double) sparse.indexBytes() / indexEntries);
         sparse.closeStore();
     }
 
-    private void insert(final int round, final Path folder, final FileInsertion insertion) {
+    private void insert(final Path folder, final FileInsertion insertion) {
         insertion.open(folder);
-        time(round, "object", "put", 1, insertion.length(), insertion::put);
-        time(round, "object", "1 KiB inserted", 1, insertion.length(), insertion::putInserted);
+        time("object", "put", 1, insertion.length(), insertion::put);
+        final Operation inserted = time("object", "1 KiB inserted", 1, insertion.length(), insertion::putInserted);
         insertion.check();
-        if (round >= 0) {
-            figures.get(StoreFigure.name("object", "1 KiB inserted"))
-                    .add("frames_shared_percent", insertion.sharedPercent());
-        }
+        details(inserted).put("frames_shared_percent", insertion.sharedPercent());
         insertion.closeStore();
         IoUtil.delete(folder.toFile(), false);
     }
 
-    /** Measures one operation. Round −1 only warms up. */
-    private void time(
-            final int round,
-            final String what,
-            final String variant,
-            final int count,
-            final long bytesEach,
-            final Runnable work) {
-        Interruption.require();
-        final long allocatedBefore = THREADS.getCurrentThreadAllocatedBytes();
-        final long startNs = System.nanoTime();
-        work.run();
-        final long elapsedNs = System.nanoTime() - startNs;
-        if (round >= 0) {
-            figures.computeIfAbsent(
-                            StoreFigure.name(what, variant),
-                            name -> new StoreFigure(what, variant, count, bytesEach, rounds))
-                    .set(round, elapsedNs, THREADS.getCurrentThreadAllocatedBytes() - allocatedBefore);
-        }
+    private Operation time(
+            final String what, final String variant, final int count, final long bytesEach, final Runnable work) {
+        final Operation operation = new Operation(what, variant, count, bytesEach);
+        operation.time(figures, work);
+        return operation;
     }
 
-    private void report(final Console console) {
-        if (json) {
-            final List<Map<String, Object>> rows = new ArrayList<>();
-            figures.values().forEach(figure -> rows.add(figure.toMap()));
-            console.line(Json.of(rows));
-            return;
-        }
-        console.line(Machine.describe());
-        console.line(String.format(
-                Locale.ROOT,
+    private Map<String, Object> details(final Operation operation) {
+        return details.computeIfAbsent(operation, _ -> new LinkedHashMap<>());
+    }
+
+    private void report() {
+        output.line("%s", Machine.describe());
+        output.line(
                 "%,d MiB of frames of 12,288 bytes, %d per put, %d rounds, fsync every %d ms in `put group`",
-                mebibytes,
-                batch,
-                rounds,
-                intervalMs));
-        console.line(StoreFigure.HEADING);
-        figures.values().stream()
-                .sorted((one, other) -> one.what().compareTo(other.what()))
-                .forEach(figure -> console.line(figure.line()));
+                mebibytes, batch, rounds, intervalMs);
+        output.line(
+                "%-32s %8s %15s %13s %25s %12s %8s",
+                "", "GB/s", "min..max", "per second", "min..max", "ns each", "B each");
+        final Map<String, List<String>> linesByWhat = new TreeMap<>();
+        figures.forEach((operation, _) -> {
+            final Map<String, Object> row = output.row(operation.what(), operation.variant());
+            operation.put(row, figures);
+            row.putAll(details(operation));
+            linesByWhat
+                    .computeIfAbsent(operation.what(), _ -> new ArrayList<>())
+                    .add(line(operation, row));
+        });
+        linesByWhat.values().forEach(lines -> lines.forEach(line -> output.line("%s", line)));
+    }
+
+    private String line(final Operation operation, final Map<String, Object> row) {
+        final StringBuilder line = new StringBuilder("%-32s ".formatted(operation.what() + ' ' + operation.variant()));
+        line.append(
+                operation.bytesEach() == 0
+                        ? " ".repeat(24)
+                        : format("%8.3f %7.3f..%-6.3f", row, "gb_per_s", "gb_per_s_min", "gb_per_s_max"));
+        line.append(format(" %,13.0f %,12.0f..%-,11.0f", row, "per_s", "per_s_min", "per_s_max"));
+        line.append(format(" %,12.0f %8.1f", row, "ns_each", Operation.ALLOCATED));
+        details(operation)
+                .forEach((field, value) ->
+                        line.append(format("  " + field + (value instanceof Double ? " %.2f" : " %s"), row, field)));
+        return line.toString();
+    }
+
+    private static String format(final String format, final Map<String, Object> row, final String... fields) {
+        return String.format(
+                Locale.ROOT, format, Arrays.stream(fields).map(row::get).toArray());
     }
 }

@@ -4,22 +4,26 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.bench.internal.lan.Build;
 import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Check;
+import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.RandomFile;
+import io.venation.bench.internal.measure.Rounds.Round;
 import io.venation.bench.internal.measure.Spread;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.function.ToDoubleFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Measures whole commands of Venation in turns with rsync, and checks their copies. One thread. */
 final class RsyncComparison {
+    private static final String OWN = "replicate";
     private static final Pattern RSYNC_SENT = Pattern.compile("Total bytes sent: (\\d+)");
 
     private final Path folder;
@@ -27,11 +31,6 @@ final class RsyncComparison {
     private final int rounds;
     private final boolean hasRsync;
     private final BenchOutput output;
-
-    @FunctionalInterface
-    private interface Turn {
-        void run(int round) throws IOException, InterruptedException;
-    }
 
     RsyncComparison(
             final Path folder,
@@ -60,8 +59,8 @@ final class RsyncComparison {
 
     void unchanged() throws IOException, InterruptedException {
         final Path source = files.directory();
-        final Turn own = _ -> venation("replicate", "--incremental", source, ownCopy(0));
-        final Turn peer = _ -> rsync(source, peerCopy(0));
+        final Round<IOException> own = _ -> venation("replicate", "--incremental", source, ownCopy(0));
+        final Round<IOException> peer = _ -> rsync(source, peerCopy(0));
         own.run(0);
         if (hasRsync) {
             peer.run(0);
@@ -115,53 +114,50 @@ final class RsyncComparison {
                 files.count(), sourceBytes, storeBytes, ratio);
     }
 
-    private void compare(final String part, final String peerName, final Turn own, final Turn peer)
+    private void compare(
+            final String part, final String peerName, final Round<IOException> own, final Round<IOException> peer)
             throws IOException, InterruptedException {
-        final double[] ownSeconds = new double[rounds];
-        final double[] peerSeconds = new double[rounds];
-        for (int round = 0; round < rounds; round++) {
-            final boolean isPeerFirst = round % 2 == 1;
-            if (hasRsync && isPeerFirst) {
-                peerSeconds[round] = seconds(peer, round);
+        final List<String> names = hasRsync ? List.of(OWN, peerName) : List.of(OWN);
+        final Figures<String> times = new Figures<>();
+        times.measure(0, rounds, round -> {
+            for (final String name : round % 2 == 1 ? names.reversed() : names) {
+                times.add(name, seconds(name.equals(OWN) ? own : peer, round));
             }
-            ownSeconds[round] = seconds(own, round);
-            if (hasRsync && !isPeerFirst) {
-                peerSeconds[round] = seconds(peer, round);
+            printTimes(
+                    part + ", round " + (round + 1),
+                    peerName,
+                    name -> times.get(name).last());
+        });
+        printTimes(
+                part + ", median of " + rounds,
+                peerName,
+                name -> times.get(name).median());
+        for (final String name : names) {
+            final Map<String, Object> row = output.row(part, name.equals(OWN) ? name : "peer:" + name);
+            times.get(name).put(row, "seconds", "seconds_min", "seconds_max");
+            row.put("files", files.count());
+            if (hasRsync && name.equals(OWN)) {
+                row.put("ratio", times.get(OWN).median() / times.get(peerName).median());
             }
-            printTimes(part + ", round " + (round + 1), ownSeconds[round], peerName, peerSeconds[round]);
-        }
-        final double ownMedian = Spread.of(ownSeconds).median();
-        final double peerMedian = Spread.of(peerSeconds).median();
-        printTimes(part + ", median of " + rounds, ownMedian, peerName, peerMedian);
-        final Map<String, Object> row = putTimes(output.row(part, "replicate"), ownSeconds);
-        row.put("files", files.count());
-        if (hasRsync) {
-            row.put("ratio", ownMedian / peerMedian);
-            putTimes(output.row(part, "peer:" + peerName), peerSeconds).put("files", files.count());
         }
     }
 
-    private static double seconds(final Turn turn, final int round) throws IOException, InterruptedException {
+    private static double seconds(final Round<IOException> turn, final int round)
+            throws IOException, InterruptedException {
         Machine.settle();
         final long startNs = System.nanoTime();
         turn.run(round);
         return (System.nanoTime() - startNs) / 1e9;
     }
 
-    private void printTimes(final String label, final double own, final String peerName, final double peer) {
+    private void printTimes(final String label, final String peerName, final ToDoubleFunction<String> seconds) {
+        final double own = seconds.applyAsDouble(OWN);
         if (hasRsync) {
+            final double peer = seconds.applyAsDouble(peerName);
             output.line("%s: %s %.3f s, replicate %.3f s, ratio %.3f", label, peerName, peer, own, own / peer);
         } else {
             output.line("%s: replicate %.3f s", label, own);
         }
-    }
-
-    /** Adds the median and the extremes to a row, and returns the row. */
-    static Map<String, Object> putTimes(final Map<String, Object> row, final double[] seconds) {
-        row.put("seconds", Spread.of(seconds).median());
-        row.put("seconds_min", Arrays.stream(seconds).min().orElseThrow());
-        row.put("seconds_max", Arrays.stream(seconds).max().orElseThrow());
-        return row;
     }
 
     /** Inserts a byte into a file. The rest comes from an equal file. */

@@ -63,9 +63,9 @@ abstract class AeronThroughputCommand extends ThroughputCommand {
             final String channel,
             final LatticePlane plane,
             final Function<AeronWays, Throughput> ways)
-            throws InterruptedException, ExecutionException {
+            throws IOException, InterruptedException, ExecutionException {
         if (!channel.equals(AeronWays.IPC)) {
-            output().line("%s", Datagrams.describeVariants(plane.context()));
+            output.line("%s", Datagrams.describeVariants(plane.context()));
         }
         final AeronWays aeron = new AeronWays(plane);
         final Throughput throughput = ways.apply(aeron);

@@ -2,12 +2,12 @@ package io.venation.bench.internal.stream;
 
 import io.venation.aeron.LatticePlane;
 import io.venation.bench.internal.kernel.FrameBatch;
-import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Datagrams;
+import io.venation.bench.internal.measure.Figure;
+import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
-import io.venation.bench.internal.measure.Spread;
+import io.venation.bench.internal.measure.RoundsCommand;
 import io.venation.cli.Interruption;
-import io.venation.cli.VenationCommand;
 import io.venation.frame.LatticeFrame;
 import io.venation.hashing.Kernels;
 import io.venation.receipt.Suite;
@@ -17,8 +17,6 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,10 +26,8 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogWriter;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Measures the round-trip time of single frames, raw and sealed: {@code venation bench latency}. */
 @Command(
@@ -42,12 +38,11 @@ import picocli.CommandLine.Spec;
             "Frames are due at a fixed rate (open loop). The time starts when a frame is due, not when it is sent, so a "
                     + "pause counts for every frame that it delays. Both threads and the media driver run in one process."
         })
-public final class BenchLatencyCommand implements VenationCommand {
+public final class BenchLatencyCommand extends RoundsCommand {
     private static final double[] PERCENTILES = {50, 99, 99.9, 100};
+    private static final List<String> FIELDS = List.of("p50_us", "p99_us", "p999_us", "max_us");
+    private static final String SEAL = "seal";
     private static final int SEAL_CALLS = 20_000;
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(
             names = "--transport",
@@ -72,35 +67,24 @@ public final class BenchLatencyCommand implements VenationCommand {
     private int seconds;
 
     @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            defaultValue = "5",
-            description = "Rounds (default ${DEFAULT-VALUE}).")
-    private int rounds;
-
-    @Option(
             names = "--hdr",
             paramLabel = "DIR",
             description = "Write a .hdr log of all rounds and an SVG chart of the percentiles to this folder.")
     private Path hdrDirectory;
 
-    @Option(names = "--json", description = "Print a JSON array instead of a table.")
-    private boolean json;
-
-    private BenchOutput output;
-
     /** Called by picocli. */
-    public BenchLatencyCommand() {}
+    public BenchLatencyCommand() {
+        super(5);
+    }
 
     @Override
-    public Integer call() throws IOException, InterruptedException, ExecutionException {
+    protected void run() throws IOException, InterruptedException, ExecutionException {
         if (framesPerSecond < 1 || framesPerSecond > 1_000_000 || seconds < 1 || rounds < 1) {
             throw new ParameterException(
                     spec.commandLine(), "--rate must be from 1 to 1000000, --seconds and --rounds at least 1");
         }
         final Map<String, PingPong> pingPongs = new LinkedHashMap<>();
         transports.forEach(transport -> pingPongs.put(transport, pingPong(transport)));
-        output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());
         output.line("%-18s %10s %21s %10s %10s %10s", "round trip, us", "p50", "min..max", "p99", "p99.9", "max");
         Interruption.defer();
@@ -109,8 +93,6 @@ public final class BenchLatencyCommand implements VenationCommand {
                 measure(plane, transport.getKey(), transport.getValue());
             }
         }
-        output.finish();
-        return 0;
     }
 
     private PingPong pingPong(final String transport) {
@@ -124,40 +106,25 @@ public final class BenchLatencyCommand implements VenationCommand {
 
     private void measure(final LatticePlane plane, final String transport, final PingPong pingPong)
             throws IOException, InterruptedException, ExecutionException {
-        final Map<PingPong.Variant, List<Histogram>> turns = new EnumMap<>(PingPong.Variant.class);
-        final double[] sealMicros = new double[rounds];
-        for (int round = 0; round < rounds; round++) {
-            sealMicros[round] = sealMicros();
+        final Map<String, List<Histogram>> turns = new LinkedHashMap<>();
+        final Figures<String> micros = new Figures<>();
+        micros.measure(0, rounds, _ -> {
+            micros.add(SEAL, sealMicros());
             for (final PingPong.Variant variant : PingPong.Variant.values()) {
                 Interruption.require();
-                turns.computeIfAbsent(variant, v -> new ArrayList<>())
-                        .add(pingPong.measure(plane, variant, framesPerSecond, TimeUnit.SECONDS.toNanos(seconds)));
+                final String name = variant.name().toLowerCase(Locale.ROOT);
+                final Histogram times =
+                        pingPong.measure(plane, variant, framesPerSecond, TimeUnit.SECONDS.toNanos(seconds));
+                turns.computeIfAbsent(name, _ -> new ArrayList<>()).add(times);
+                for (int i = 0; i < PERCENTILES.length; i++) {
+                    micros.add(name, FIELDS.get(i), times.getValueAtPercentile(PERCENTILES[i]) / 1e3);
+                }
             }
-        }
-        final Map<PingPong.Variant, Double> p50 = new EnumMap<>(PingPong.Variant.class);
-        turns.forEach((variant, histograms) -> {
-            final String name = variant.name().toLowerCase(Locale.ROOT);
-            final double[][] micros = new double[PERCENTILES.length][];
-            Arrays.setAll(
-                    micros,
-                    i -> histograms.stream()
-                            .mapToDouble(histogram -> histogram.getValueAtPercentile(PERCENTILES[i]) / 1e3)
-                            .sorted()
-                            .toArray());
-            p50.put(variant, Spread.of(micros[0]).median());
-            row(transport, name, micros);
-            output.line(
-                    "%-18s %10.1f %10.1f..%-10.1f %9.1f %10.1f %10.1f",
-                    transport + ' ' + name,
-                    Spread.of(micros[0]).median(),
-                    micros[0][0],
-                    micros[0][rounds - 1],
-                    Spread.of(micros[1]).median(),
-                    Spread.of(micros[2]).median(),
-                    Spread.of(micros[3]).median());
         });
-        final double seal = Spread.of(sealMicros).median();
-        final double difference = p50.get(PingPong.Variant.SEALED) - p50.get(PingPong.Variant.RAW);
+        turns.keySet().forEach(variant -> row(transport, variant, micros.row(variant)));
+        final double seal = micros.get(SEAL).median();
+        final double difference = micros.row("sealed").get("p50_us").median()
+                - micros.row("raw").get("p50_us").median();
         output.line("%s: sealed - raw = %.1f us at p50; one seal takes %.1f us", transport, difference, seal);
         if (transport.equals("udp")) {
             output.line("%s", Datagrams.describe(Datagrams.loopbackMtu(plane.context()), "not encrypted"));
@@ -167,16 +134,20 @@ public final class BenchLatencyCommand implements VenationCommand {
         }
     }
 
-    private void row(final String transport, final String variant, final double[][] micros) {
+    private void row(final String transport, final String variant, final Map<String, Figure> micros) {
         final Map<String, Object> row = output.row("ping-pong " + transport, variant);
         row.put("frames_per_s", framesPerSecond);
-        final String[] names = {"p50_us", "p99_us", "p999_us", "max_us"};
-        for (int i = 0; i < names.length; i++) {
-            row.put(names[i], Spread.of(micros[i]).median());
-            row.put(names[i] + "_min", micros[i][0]);
-            row.put(names[i] + "_max", micros[i][rounds - 1]);
-        }
+        micros.forEach((field, figure) -> figure.put(row, field, field + "_min", field + "_max"));
         row.put("rounds", rounds);
+        output.line(
+                "%-18s %10.1f %10.1f..%-10.1f %9.1f %10.1f %10.1f",
+                transport + ' ' + variant,
+                row.get("p50_us"),
+                row.get("p50_us_min"),
+                row.get("p50_us_max"),
+                row.get("p99_us"),
+                row.get("p999_us"),
+                row.get("max_us"));
     }
 
     /** Returns the time to seal one frame in the first-level cache, in microseconds. */
@@ -195,11 +166,11 @@ public final class BenchLatencyCommand implements VenationCommand {
         return best;
     }
 
-    private void write(final String transport, final Map<PingPong.Variant, List<Histogram>> turns) throws IOException {
+    private void write(final String transport, final Map<String, List<Histogram>> turns) throws IOException {
         Files.createDirectories(hdrDirectory);
         final Map<String, Histogram> sums = new LinkedHashMap<>();
-        for (final Map.Entry<PingPong.Variant, List<Histogram>> entry : turns.entrySet()) {
-            final String name = transport + '-' + entry.getKey().name().toLowerCase(Locale.ROOT);
+        for (final Map.Entry<String, List<Histogram>> entry : turns.entrySet()) {
+            final String name = transport + '-' + entry.getKey();
             final Histogram sum = new Histogram(TimeUnit.MINUTES.toNanos(1), 3);
             try (PrintStream out =
                     new PrintStream(hdrDirectory.resolve(name + ".hdr").toFile())) {

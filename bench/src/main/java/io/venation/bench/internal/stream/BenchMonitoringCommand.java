@@ -3,13 +3,14 @@ package io.venation.bench.internal.stream;
 import com.sun.management.OperatingSystemMXBean;
 import io.venation.aeron.CounterMetrics;
 import io.venation.aeron.LatticePlane;
+import io.venation.bench.internal.measure.Figure;
+import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
+import io.venation.bench.internal.measure.RoundsCommand;
 import io.venation.bench.internal.measure.Spread;
 import io.venation.cli.Console;
 import io.venation.cli.Interruption;
-import io.venation.cli.Json;
 import io.venation.cli.StatusPage;
-import io.venation.cli.VenationCommand;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -17,10 +18,8 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.file.Path;
 import java.text.ParseException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,14 +29,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import jdk.jfr.Configuration;
 import jdk.jfr.Recording;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Measures what metrics, the flight recorder and the status page cost: {@code venation bench monitoring}. */
 @Command(
@@ -57,7 +53,7 @@ import picocli.CommandLine.Spec;
             "Example:",
             "  venation bench monitoring --rounds 100"
         })
-public final class BenchMonitoringCommand implements VenationCommand {
+public final class BenchMonitoringCommand extends RoundsCommand {
     /** The page, {@code top} and the flight recorder read the metrics at this interval. */
     private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -67,21 +63,16 @@ public final class BenchMonitoringCommand implements VenationCommand {
     private static final List<String> VARIANTS =
             List.of("no monitoring", "metrics, events and page", "with the JVM's events");
 
+    /** The part of all frames that remains after the loss around the reading. */
+    private static final String READING = "reading_ratio";
+    /** The processor time of all threads except sender and receiver, in cores. */
+    private static final String OTHER_CORES = "other_cores";
+
     private static final int PROGRESS_ROUNDS = 20;
     private static final String FORMAT = "%-26s %-24s %-26s %-26s %s";
 
     private static final OperatingSystemMXBean SYSTEM =
             ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-
-    @Spec
-    private CommandSpec spec;
-
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            defaultValue = "60",
-            description = "Rounds (default ${DEFAULT-VALUE}).")
-    private int rounds;
 
     @Option(
             names = "--warm-up",
@@ -90,19 +81,13 @@ public final class BenchMonitoringCommand implements VenationCommand {
             description = "Rounds before the first measured one (default ${DEFAULT-VALUE}).")
     private int warmUpRounds;
 
-    @Option(names = "--json", description = "Print a JSON array instead of text.")
-    private boolean json;
+    /** The main figure of a variant is its speed in GB/s. */
+    private final Figures<String> figures = new Figures<>();
 
     /** Called by picocli. */
-    public BenchMonitoringCommand() {}
-
-    /**
-     * Contains one measurement.
-     *
-     * @param readingLoss frames that were missing around the reading, as a part of all frames.
-     * @param otherCores processor time of all threads except sender and receiver, in cores.
-     */
-    private record Window(double gbPerS, double readingLoss, double otherCores) {}
+    public BenchMonitoringCommand() {
+        super(60);
+    }
 
     /** Contains a mean with its 95 % interval, which needs about 30 values. Unlike a median, it includes rare long pauses. */
     private record Mean(double mean, double low, double high) {
@@ -160,13 +145,12 @@ public final class BenchMonitoringCommand implements VenationCommand {
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException, ExecutionException, ParseException {
+    protected void run() throws IOException, InterruptedException, ExecutionException, ParseException {
         if (rounds < 1 || warmUpRounds < 0) {
             throw new ParameterException(spec.commandLine(), "--rounds must be at least 1, and --warm-up at least 0");
         }
         final Console console = Console.of(spec);
         Interruption.defer();
-        final Window[][] windows = new Window[VARIANTS.size()][rounds];
         final Map<String, String> metrics =
                 Map.of("io.venation.Metric#enabled", "true", "io.venation.Metric#period", WINDOW_NS + " ns");
         final Map<String, String> all =
@@ -180,7 +164,7 @@ public final class BenchMonitoringCommand implements VenationCommand {
                 ThreadPair threads = new ThreadPair();
                 ExecutorService client = Executors.newSingleThreadExecutor()) {
             threads.pin();
-            for (int round = -warmUpRounds; round < rounds; round++) {
+            figures.measure(warmUpRounds, rounds, round -> {
                 if (round >= 0 && round % PROGRESS_ROUNDS == 0) {
                     console.error("round " + (round + 1) + " of " + rounds);
                 }
@@ -193,25 +177,23 @@ public final class BenchMonitoringCommand implements VenationCommand {
                         final long readingNs = System.nanoTime() + WINDOW_NS; // when the flight recorder reads too
                         Thread.sleep(PAUSE_MS);
                         final Future<?> reading = client.submit(() -> variant > 0 ? read(page, readingNs) : 0);
-                        windows[variant][Math.max(0, round)] = measure(threads, new Slices(stream, readingNs));
+                        measure(VARIANTS.get(variant), threads, new Slices(stream, readingNs));
                         reading.get();
                     }
                 }
-            }
+            });
         }
-        print(console, windows);
-        return 0;
+        print();
     }
 
-    private static Window measure(final ThreadPair threads, final Slices stream)
+    private void measure(final String variant, final ThreadPair threads, final Slices stream)
             throws InterruptedException, ExecutionException {
         final long beforeNs = SYSTEM.getProcessCpuTime();
         final Throughput.Window window = Throughput.run(threads, stream, Throughput.RESUME_NS, WINDOW_NS);
         final long otherNs = SYSTEM.getProcessCpuTime() - beforeNs - window.cpuNs();
-        return new Window(
-                window.gbPerS(),
-                (double) stream.missingFrames() / Math.max(1, window.frames()),
-                (double) otherNs / (Throughput.RESUME_NS + WINDOW_NS));
+        figures.add(variant, window.gbPerS());
+        figures.add(variant, READING, 1 - (double) stream.missingFrames() / Math.max(1, window.frames()));
+        figures.add(variant, OTHER_CORES, (double) otherNs / (Throughput.RESUME_NS + WINDOW_NS));
     }
 
     /** Waits until {@code dueNs}, then reads both views. Returns their total length. */
@@ -234,42 +216,33 @@ public final class BenchMonitoringCommand implements VenationCommand {
                 Locale.ROOT, "%+.2f %% (%+.2f to %+.2f)", 100 * ratio - 100, 100 * low - 100, 100 * high - 100);
     }
 
-    private void print(final Console console, final Window[][] windows) {
-        final List<String> lines = new ArrayList<>(List.of(
-                Machine.describe(), FORMAT.formatted("", "GB/s", "change", "change by the reading", "other threads")));
-        final List<Object> rows = new ArrayList<>();
-        final Window[] without = windows[0];
-        for (int variant = 0; variant < windows.length; variant++) {
-            final Window[] with = windows[variant];
-            final Spread speed =
-                    Spread.of(Arrays.stream(with).mapToDouble(Window::gbPerS).toArray());
-            final Spread ratio = Spread.of(IntStream.range(0, rounds)
-                    .mapToDouble(i -> with[i].gbPerS() / without[i].gbPerS())
-                    .toArray());
-            final Mean reading = Mean.of(Arrays.stream(with)
-                    .mapToDouble(window -> 1 - window.readingLoss())
-                    .toArray());
+    private void print() {
+        output.line("%s", Machine.describe());
+        output.line(FORMAT, "", "GB/s", "change", "change by the reading", "other threads");
+        for (final String variant : VARIANTS) {
+            final Figure speed = figures.get(variant);
+            final Spread ratio = speed.over(figures.get(VARIANTS.getFirst())).spread();
+            final Mean reading = Mean.of(figures.row(variant).get(READING).values());
             // The system counts the time of a process in steps of 10 ms, so a median would be too coarse.
-            final double cores = Arrays.stream(with)
-                    .mapToDouble(Window::otherCores)
-                    .average()
-                    .orElseThrow();
-            final Map<String, Object> row = new LinkedHashMap<>();
-            row.put("variant", VARIANTS.get(variant));
-            row.put("gb_per_s", speed.json());
+            final double cores =
+                    Mean.of(figures.row(variant).get(OTHER_CORES).values()).mean();
+            final Map<String, Object> row = output.row();
+            row.put("variant", variant);
+            row.put("gb_per_s", speed.spread().json());
             row.put("ratio", ratio.json());
-            row.put("reading_ratio", reading.json());
-            row.put("other_cores", cores);
-            rows.add(row);
-            lines.add(FORMAT.formatted(
-                    VARIANTS.get(variant),
-                    speed,
-                    variant == 0 ? "baseline" : change(ratio.median(), ratio.low(), ratio.high()),
+            row.put(READING, reading.json());
+            row.put(OTHER_CORES, cores);
+            output.line(
+                    FORMAT,
+                    variant,
+                    speed.spread(),
+                    variant.equals(VARIANTS.getFirst())
+                            ? "baseline"
+                            : change(ratio.median(), ratio.low(), ratio.high()),
                     change(reading.mean(), reading.low(), reading.high()),
-                    String.format(Locale.ROOT, "%.1f %% of a core", 100 * cores)));
+                    String.format(Locale.ROOT, "%.1f %% of a core", 100 * cores));
         }
-        lines.add(
-                "The parentheses contain 95 % intervals. `venation bench monitoring --help` explains the two changes.");
-        (json ? List.of(Json.of(rows)) : lines).forEach(console::line);
+        output.line(
+                "The parentheses contain 95 %% intervals. `venation bench monitoring --help` explains the two changes.");
     }
 }

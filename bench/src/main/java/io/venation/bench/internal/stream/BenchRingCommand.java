@@ -1,5 +1,6 @@
 package io.venation.bench.internal.stream;
 
+import java.io.IOException;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
 
@@ -17,7 +18,7 @@ public final class BenchRingCommand extends ThroughputCommand {
     public BenchRingCommand() {}
 
     @Override
-    void measure() throws InterruptedException, ExecutionException {
+    void measure() throws IOException, InterruptedException, ExecutionException {
         measure("ring", "up to 1 MiB", ways());
     }
 

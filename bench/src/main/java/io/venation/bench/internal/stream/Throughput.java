@@ -1,15 +1,13 @@
 package io.venation.bench.internal.stream;
 
 import com.sun.management.ThreadMXBean;
-import io.venation.bench.internal.measure.Spread;
+import io.venation.bench.internal.measure.Figures;
 import io.venation.cli.CommandFailure;
 import io.venation.cli.Interruption;
 import io.venation.frame.LatticeFrame;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -24,6 +22,9 @@ import org.agrona.concurrent.IdleStrategy;
  * other, with one sending and one receiving thread.
  */
 public final class Throughput {
+    /** Names the figure of the bytes that both threads allocate for a frame. */
+    static final String ALLOCATED = "bytes_allocated_per_frame";
+
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final long START_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long SILENCE_NS = TimeUnit.MINUTES.toNanos(1);
@@ -32,21 +33,6 @@ public final class Throughput {
     static final long RESUME_NS = TimeUnit.MILLISECONDS.toNanos(40);
 
     private final Map<String, Supplier<FrameWay>> ways = new LinkedHashMap<>();
-
-    /** Results of one transport, in the order of the rounds. */
-    public record Figure(String variant, double[] gbPerS, double bytesAllocatedPerFrame) {
-        public double median() {
-            return Spread.of(gbPerS).median();
-        }
-
-        public double min() {
-            return Arrays.stream(gbPerS).min().orElseThrow();
-        }
-
-        public double max() {
-            return Arrays.stream(gbPerS).max().orElseThrow();
-        }
-    }
 
     /** Adds a transport. Each round opens a new one. */
     public Throughput add(final String variant, final Supplier<FrameWay> way) {
@@ -58,32 +44,21 @@ public final class Throughput {
         return ways;
     }
 
-    /** Measures each transport once per round, after one round to warm up. Each round opens it anew. */
-    public List<Figure> measure(final int rounds, final long durationNs)
-            throws InterruptedException, ExecutionException {
-        final Map<String, List<Window>> windows = new LinkedHashMap<>();
+    /** Returns the GB/s of each transport in each round, after one round to warm up. Each round opens it anew. */
+    public Figures<String> measure(final int rounds, final long durationNs)
+            throws IOException, InterruptedException, ExecutionException {
+        final Figures<String> figures = new Figures<>();
         try (ThreadPair threads = new ThreadPair()) {
-            for (int round = -1; round < rounds; round++) {
+            figures.measure(1, rounds, _ -> {
                 for (final Map.Entry<String, Supplier<FrameWay>> way : ways.entrySet()) {
                     try (FrameWay frames = way.getValue().get()) {
                         final Window window = run(threads, frames, START_NS, durationNs);
-                        if (round >= 0) {
-                            windows.computeIfAbsent(way.getKey(), _ -> new ArrayList<>())
-                                    .add(window);
-                        }
+                        figures.add(way.getKey(), window.gbPerS());
+                        figures.add(way.getKey(), ALLOCATED, window.bytesAllocatedPerFrame());
                     }
                 }
-            }
+            });
         }
-        return figures(windows);
-    }
-
-    private static List<Figure> figures(final Map<String, List<Window>> windows) {
-        final List<Figure> figures = new ArrayList<>();
-        windows.forEach((variant, all) -> figures.add(new Figure(
-                variant,
-                all.stream().mapToDouble(Window::gbPerS).toArray(),
-                all.stream().mapToDouble(Window::bytesAllocatedPerFrame).min().orElseThrow())));
         return figures;
     }
 

@@ -7,6 +7,8 @@ import io.venation.bench.internal.kernel.FrameBatch;
 import io.venation.bench.internal.kernel.KernelBenchmark;
 import io.venation.bench.internal.kernel.Workload;
 import io.venation.bench.internal.lan.StreamCost;
+import io.venation.bench.internal.measure.Figure;
+import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.message.CodecBenchmark;
 import io.venation.bench.internal.message.PlainPacking;
 import io.venation.bench.internal.stream.AeronWays;
@@ -39,7 +41,8 @@ final class GuardedRatios {
     private GuardedRatios() {}
 
     /** Compares the kernels with the scalar ones, and a seal with its two hashes. */
-    static Map<String, double[]> kernels(final boolean isLong, final boolean sealsTwice) {
+    static Map<String, double[]> kernels(final boolean isLong, final boolean sealsTwice)
+            throws IOException, InterruptedException {
         final Map<String, Runnable> calls = new LinkedHashMap<>();
         for (final String mechanism : List.of("native", "vector", "scalar")) {
             for (final Workload workload : List.of(Workload.BLAKE3, Workload.SHA3, Workload.R96)) {
@@ -50,40 +53,39 @@ final class GuardedRatios {
             final Runnable seal = call(Workload.SEAL, mechanism, FrameBatch.COUNT);
             calls.put("seal " + mechanism, sealsTwice ? twice(seal) : seal);
         }
-        final int factor = isLong ? LONG_FACTOR : 1;
-        bestSpeeds(calls, factor * WARM_UP_SLICES);
+        final Figures<String> speeds = speeds(calls, WARM_UP_SLICES, isLong);
         final Map<String, double[]> ratios = new LinkedHashMap<>();
-        for (int round = 0; round < ROUNDS; round++) {
-            final Map<String, Double> speeds = bestSpeeds(calls, factor * SLICES);
-            for (final String mechanism : List.of("native", "vector")) {
-                for (final String algorithm : List.of("blake3", "sha3", "r96")) {
-                    put(
-                            ratios,
-                            algorithm + ' ' + mechanism + " / scalar",
-                            round,
-                            speeds.get(algorithm + ' ' + mechanism) / speeds.get(algorithm + " scalar"));
-                }
-                final double both = inSequence(speeds.get("blake3 " + mechanism), speeds.get("r96 " + mechanism));
-                put(ratios, "seal " + mechanism + " / blake3 + r96", round, speeds.get("seal " + mechanism) / both);
+        for (final String mechanism : List.of("native", "vector")) {
+            for (final String algorithm : List.of("blake3", "sha3", "r96")) {
+                final String name = algorithm + ' ' + mechanism;
+                ratios.put(name + " / scalar", ratio(speeds.get(name), speeds.get(algorithm + " scalar")));
             }
+            final Figure both = inSequence(speeds.get("blake3 " + mechanism), speeds.get("r96 " + mechanism));
+            ratios.put("seal " + mechanism + " / blake3 + r96", ratio(speeds.get("seal " + mechanism), both));
         }
         return ratios;
     }
 
     /** Compares the message codec with a plain loop that does the same work. */
-    static Map<String, double[]> codec(final boolean isLong) {
+    static Map<String, double[]> codec(final boolean isLong) throws IOException, InterruptedException {
         final CodecBenchmark codec = new CodecBenchmark();
         codec.length = PlainPacking.LENGTH;
         codec.prepare();
         final Map<String, Runnable> calls = Map.of("codec", codec::batch, "plain", new PlainPacking());
+        final Figures<String> speeds = speeds(calls, 2 * WARM_UP_SLICES, isLong);
+        return Map.of("message codec / plain loop", ratio(speeds.get("codec"), speeds.get("plain")));
+    }
+
+    /** Warms up, and returns the best speed of each call in each round. */
+    private static Figures<String> speeds(
+            final Map<String, Runnable> calls, final int warmUpSlices, final boolean isLong)
+            throws IOException, InterruptedException {
         final int factor = isLong ? LONG_FACTOR : 1;
-        bestSpeeds(calls, 2 * factor * WARM_UP_SLICES);
-        final Map<String, double[]> ratios = new LinkedHashMap<>();
-        for (int round = 0; round < ROUNDS; round++) {
-            final Map<String, Double> speeds = bestSpeeds(calls, factor * SLICES);
-            put(ratios, "message codec / plain loop", round, speeds.get("codec") / speeds.get("plain"));
-        }
-        return ratios;
+        final Figures<String> speeds = new Figures<>();
+        speeds.measure(1, ROUNDS, round -> {
+            bestSpeeds(calls, factor * (round < 0 ? warmUpSlices : SLICES)).forEach(speeds::add);
+        });
+        return speeds;
     }
 
     /** Returns calls per second. Some of many short slices are undisturbed, even on a busy machine. */
@@ -137,69 +139,57 @@ final class GuardedRatios {
                             .add("raw", () -> aeron.raw(AeronWays.IPC))
                             .add("sealed", () -> aeron.sealed(AeronWays.IPC)));
             final PingPong pingPong = new PingPong("aeron:ipc", "aeron:ipc");
-            backToBack(ratios, pingPong, plane, Math.min(3 * durationNs, TimeUnit.MILLISECONDS.toNanos(500)));
+            final Figures<String> roundTrips = new Figures<>();
+            backToBack(roundTrips, pingPong, plane, Math.min(3 * durationNs, TimeUnit.MILLISECONDS.toNanos(500)));
             if (hasFixedRate) {
-                fixedRate(ratios, pingPong, plane, TimeUnit.MILLISECONDS.toNanos(isLong ? 2_000 : 300));
+                fixedRate(roundTrips, pingPong, plane, TimeUnit.MILLISECONDS.toNanos(isLong ? 2_000 : 300));
             }
+            roundTrips.forEach((name, ratio) -> ratios.put(name, ratio.values()));
         }
         return ratios;
     }
 
     private static void backToBack(
-            final Map<String, double[]> ratios,
-            final PingPong pingPong,
-            final LatticePlane plane,
-            final long durationNs)
-            throws InterruptedException, ExecutionException {
+            final Figures<String> ratios, final PingPong pingPong, final LatticePlane plane, final long durationNs)
+            throws IOException, InterruptedException, ExecutionException {
         final Map<String, Runnable> seal = Map.of("seal", call(Workload.SEAL, "native", 1));
         try (PingPong.Ends raw = pingPong.open(plane, PingPong.Variant.RAW);
                 PingPong.Ends sealed = pingPong.open(plane, PingPong.Variant.SEALED);
                 ThreadPair threads = new ThreadPair()) {
-            for (int round = 0; round < ROUNDS; round++) {
+            ratios.measure(0, ROUNDS, _ -> {
                 final double rawNs =
                         PingPong.backToBack(threads, raw, durationNs).getValueAtPercentile(50);
                 final double sealedNs =
                         PingPong.backToBack(threads, sealed, durationNs).getValueAtPercentile(50);
                 final double sealsNs =
                         HASHES_PER_ROUND_TRIP * 1e9 / bestSpeeds(seal, SLICES).get("seal");
-                put(ratios, "ping-pong ipc raw + seal / sealed", round, (rawNs + sealsNs) / sealedNs);
-            }
+                ratios.add("ping-pong ipc raw + seal / sealed", (rawNs + sealsNs) / sealedNs);
+            });
         }
     }
 
     private static void fixedRate(
-            final Map<String, double[]> ratios,
-            final PingPong pingPong,
-            final LatticePlane plane,
-            final long durationNs)
-            throws InterruptedException, ExecutionException {
-        for (int round = 0; round < ROUNDS; round++) {
+            final Figures<String> ratios, final PingPong pingPong, final LatticePlane plane, final long durationNs)
+            throws IOException, InterruptedException, ExecutionException {
+        ratios.measure(0, ROUNDS, _ -> {
             final double rawNs = pingPong.measure(plane, PingPong.Variant.RAW, 10_000, durationNs)
                     .getValueAtPercentile(50);
             final double sealedNs = pingPong.measure(plane, PingPong.Variant.SEALED, 10_000, durationNs)
                     .getValueAtPercentile(50);
-            put(ratios, "ping-pong ipc raw / sealed", round, rawNs / sealedNs);
-        }
+            ratios.add("ping-pong ipc raw / sealed", rawNs / sealedNs);
+        });
     }
 
     private static void throughput(
             final Map<String, double[]> ratios, final String what, final long durationNs, final Throughput throughput)
-            throws InterruptedException, ExecutionException {
-        final Map<String, double[]> speeds = new LinkedHashMap<>();
-        for (final Throughput.Figure figure :
-                throughput.add("seal", SealWay::new).measure(ROUNDS, durationNs)) {
-            speeds.put(figure.variant(), figure.gbPerS());
-        }
-        for (int round = 0; round < ROUNDS; round++) {
-            final double sealed = speeds.get("sealed")[round];
-            final double raw = speeds.get("raw")[round];
-            final double seal = speeds.get("seal")[round];
-            put(ratios, what + " sealed / raw + seal", round, sealed / inSequence(raw, seal));
-            // the speed between two virtual cores can double within a minute, and changes both ways of the ring
-            if (!what.equals("ring")) {
-                put(ratios, what + " sealed / raw", round, sealed / raw);
-                put(ratios, what + " sealed / seal", round, sealed / seal);
-            }
+            throws IOException, InterruptedException, ExecutionException {
+        final Figures<String> speeds = throughput.add("seal", SealWay::new).measure(ROUNDS, durationNs);
+        final Figure sealed = speeds.get("sealed");
+        ratios.put(what + " sealed / raw + seal", ratio(sealed, inSequence(speeds.get("raw"), speeds.get("seal"))));
+        // the speed between two virtual cores can double within a minute, and changes both ways of the ring
+        if (!what.equals("ring")) {
+            ratios.put(what + " sealed / raw", ratio(sealed, speeds.get("raw")));
+            ratios.put(what + " sealed / seal", ratio(sealed, speeds.get("seal")));
         }
     }
 
@@ -214,12 +204,11 @@ final class GuardedRatios {
     }
 
     /** Returns the speed of a thread that does one kind of work after the other. */
-    private static double inSequence(final double speed, final double otherSpeed) {
-        return 1 / (1 / speed + 1 / otherSpeed);
+    private static Figure inSequence(final Figure speed, final Figure otherSpeed) {
+        return speed.combine(otherSpeed, (one, other) -> 1 / (1 / one + 1 / other));
     }
 
-    private static void put(
-            final Map<String, double[]> ratios, final String name, final int round, final double ratio) {
-        ratios.computeIfAbsent(name, key -> new double[ROUNDS])[round] = ratio;
+    private static double[] ratio(final Figure speed, final Figure otherSpeed) {
+        return speed.over(otherSpeed).values();
     }
 }

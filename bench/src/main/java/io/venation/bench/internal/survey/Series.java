@@ -1,5 +1,6 @@
 package io.venation.bench.internal.survey;
 
+import io.venation.bench.internal.measure.Figure;
 import io.venation.bench.internal.measure.Spread;
 import java.util.Arrays;
 import java.util.List;
@@ -85,9 +86,7 @@ record Series(Topic topic, String name, double[][] rounds, Series baseline) {
     }
 
     private double ratioOfRounds(final int jvm) {
-        final double[] ratios = new double[rounds[jvm].length];
-        Arrays.setAll(ratios, round -> rounds[jvm][round] / baseline.rounds[jvm][round]);
-        return Spread.of(ratios).median();
+        return new Figure(rounds[jvm]).over(new Figure(baseline.rounds[jvm])).median();
     }
 
     private Spread ofJvms(final IntToDoubleFunction figure) {

@@ -2,6 +2,8 @@ package io.venation.bench.internal.survey;
 
 import io.venation.aeron.LatticePlane;
 import io.venation.bench.internal.kernel.BenchScalingCommand;
+import io.venation.bench.internal.measure.Figure;
+import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.stream.AeronWays;
 import io.venation.bench.internal.stream.BenchIpcCommand;
@@ -81,8 +83,8 @@ final class Survey {
         return new Results(facts, load.foreign(), series, roundTrips);
     }
 
-    private void add(final Topic topic, final String name, final double[] values, final String baseline) {
-        series.add(new Series(topic, name, new double[][] {values}, Results.find(series, topic, baseline)));
+    private void add(final Topic topic, final String name, final Figure figure, final String baseline) {
+        series.add(new Series(topic, name, new double[][] {figure.values()}, Results.find(series, topic, baseline)));
     }
 
     /**
@@ -90,13 +92,13 @@ final class Survey {
      * round.
      */
     private <T extends AutoCloseable> void takeTurns(
+            final Figures<Topic> figures,
             final String distanceName,
             final int roundCount,
             final Function<LatticePlane, Map<String, Supplier<T>>> transports,
             final Turn<T> turn)
             throws IOException, InterruptedException, ExecutionException {
         final Map<String, T> open = new LinkedHashMap<>();
-        final double[] distancesNs = new double[roundCount];
         LatticePlane plane = null;
         try (ThreadPair threads = new ThreadPair()) {
             threads.pin();
@@ -104,20 +106,20 @@ final class Survey {
                     ? threads.startThreads(LatticePlane::launch)
                     : LatticePlane.launch();
             transports.apply(plane).forEach((name, transport) -> open.put(name, transport.get()));
-            for (int round = FIRST_ROUND; round < roundCount; round++) {
+            figures.measure(-FIRST_ROUND, roundCount, round -> {
                 double distanceNs = threads.distanceNs();
                 for (final Map.Entry<String, T> transport : open.entrySet()) {
                     Interruption.require();
                     turn.measure(threads, transport.getKey(), transport.getValue(), round);
                     distanceNs = Math.min(distanceNs, threads.distanceNs());
                 }
-                distancesNs[Math.max(0, round)] = distanceNs;
-            }
+                figures.add(Topic.DISTANCE, distanceNs);
+            });
         } finally {
             CloseHelper.closeAll(() -> CloseHelper.closeAll(open.values()), plane);
         }
-        if (!Double.isNaN(distancesNs[0])) {
-            add(Topic.DISTANCE, distanceName, distancesNs, null);
+        if (!Double.isNaN(figures.get(Topic.DISTANCE).values()[0])) {
+            add(Topic.DISTANCE, distanceName, figures.get(Topic.DISTANCE), null);
         }
     }
 
@@ -128,17 +130,18 @@ final class Survey {
 
     private void throughput() throws IOException, InterruptedException, ExecutionException {
         final Map<String, String> baselines = new HashMap<>();
-        final Map<String, double[]> gbPerS = new LinkedHashMap<>();
-        final int count = THROUGHPUT_FACTOR * rounds;
+        final Figures<Topic> figures = new Figures<>();
         takeTurns(
+                figures,
                 Topic.THROUGHPUT.distanceName(MEMORY),
-                count,
+                THROUGHPUT_FACTOR * rounds,
                 plane -> ways(plane, baselines),
                 (threads, name, way, round) -> {
-                    gbPerS.computeIfAbsent(name, _ -> new double[count])[Math.max(0, round)] = Throughput.burst(
-                            threads, way, round == FIRST_ROUND ? warmUpNs / 2 : durationNs / THROUGHPUT_FACTOR);
+                    final long turnNs = round == FIRST_ROUND ? warmUpNs / 2 : durationNs / THROUGHPUT_FACTOR;
+                    figures.add(Topic.THROUGHPUT, name, Throughput.burst(threads, way, turnNs));
                 });
-        gbPerS.forEach((name, values) -> add(Topic.THROUGHPUT, name, values, baselines.get(name)));
+        figures.row(Topic.THROUGHPUT)
+                .forEach((name, gbPerS) -> add(Topic.THROUGHPUT, name, gbPerS, baselines.get(name)));
     }
 
     /** Returns the transports of throughput by name, and adds the name of each one's baseline to a map. */
@@ -173,8 +176,9 @@ final class Survey {
     /** Each transport has its own media driver. A driver that polls UDP sockets would delay the round trips through shared memory. */
     private void latency(final String transport, final Supplier<String> channels)
             throws IOException, InterruptedException, ExecutionException {
-        final Map<String, double[]> micros = new LinkedHashMap<>();
+        final Figures<Topic> figures = new Figures<>();
         takeTurns(
+                figures,
                 Topic.LATENCY.distanceName(transport),
                 rounds,
                 plane -> ends(plane, transport, channels),
@@ -184,13 +188,14 @@ final class Survey {
                     if (round >= 0) {
                         roundTrips.computeIfAbsent(name, _ -> new Histogram(3)).add(histogram);
                         for (final String percentile : PERCENTILES) {
-                            micros.computeIfAbsent(name + " p" + percentile, _ -> new double[rounds])[round] =
-                                    histogram.getValueAtPercentile(Double.parseDouble(percentile)) / 1e3;
+                            final long ns = histogram.getValueAtPercentile(Double.parseDouble(percentile));
+                            figures.add(Topic.LATENCY, name + " p" + percentile, ns / 1e3);
                         }
                     }
                 });
-        micros.forEach((name, values) ->
-                add(Topic.LATENCY, name, values, name.contains(" sealed ") ? name.replace(" sealed ", " raw ") : null));
+        figures.row(Topic.LATENCY).forEach((name, micros) -> {
+            add(Topic.LATENCY, name, micros, name.contains(" sealed ") ? name.replace(" sealed ", " raw ") : null);
+        });
     }
 
     private static Map<String, Supplier<PingPong.Ends>> ends(
@@ -203,7 +208,7 @@ final class Survey {
         return all;
     }
 
-    private void scaling() throws InterruptedException, ExecutionException {
+    private void scaling() throws IOException, InterruptedException, ExecutionException {
         final String one = "1 thread";
         BenchScalingCommand.measure(
                         BenchScalingCommand.powersOfTwo(),
@@ -214,17 +219,11 @@ final class Survey {
                         add(Topic.SCALING, count == 1 ? one : count + " threads", gbPerS, count == 1 ? null : one));
     }
 
-    private void stages() {
+    private void stages() throws IOException, InterruptedException {
         final List<Stage> stages = Stage.all();
-        final double[][] micros = new double[stages.size()][rounds];
-        for (int round = -rounds; round < rounds; round++) {
-            Interruption.require();
-            for (int i = 0; i < stages.size(); i++) {
-                micros[i][Math.max(0, round)] = stages.get(i).microsPerFrame(durationNs / 4);
-            }
-        }
-        for (int i = 0; i < stages.size(); i++) {
-            add(Topic.STAGES, stages.get(i).name(), micros[i], stages.get(i).baseline());
-        }
+        final Figures<Stage> micros = new Figures<>();
+        micros.measure(
+                rounds, rounds, _ -> stages.forEach(stage -> micros.add(stage, stage.microsPerFrame(durationNs / 4))));
+        micros.forEach((stage, figure) -> add(Topic.STAGES, stage.name(), figure, stage.baseline()));
     }
 }

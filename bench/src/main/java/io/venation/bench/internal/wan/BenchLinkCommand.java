@@ -1,14 +1,14 @@
 package io.venation.bench.internal.wan;
 
 import io.venation.aeron.ChannelProfile;
-import io.venation.bench.internal.measure.BenchOutput;
 import io.venation.bench.internal.measure.Datagrams;
+import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Machine;
+import io.venation.bench.internal.measure.RoundsCommand;
 import io.venation.bench.internal.measure.Spread;
 import io.venation.cli.CommandFailure;
 import io.venation.cli.Interruption;
 import io.venation.cli.LineUnit;
-import io.venation.cli.VenationCommand;
 import io.venation.nativehash.ProcessDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,10 +19,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Compares transfers over an emulated long line with kernel TCP: {@code venation bench link}. */
 @Command(
@@ -34,14 +32,11 @@ import picocli.CommandLine.Spec;
                     + " a new line. In one round, all variants lose the same packets. The files are in /dev/shm. TCP gets"
                     + " 30 s at most; its rate then is that of the received bytes. `receive` and `store serve` have moved a"
                     + " smaller file before, because they run for a long time. The clock starts when the JVM and its"
-                    + " media driver run. With keys, the TLS handshake has begun by then.",
+                    + " media driver run. With keys, the TLS handshake has begun by then. A rate is the median of the rounds.",
         })
-public final class BenchLinkCommand implements VenationCommand {
+public final class BenchLinkCommand extends RoundsCommand {
     private static final Path MEMORY = Path.of("/dev/shm");
     private static final String BBR = "peer:tcp-bbr";
-
-    @Spec
-    private CommandSpec spec;
 
     @Option(
             names = "--rate",
@@ -115,13 +110,6 @@ public final class BenchLinkCommand implements VenationCommand {
     private int megabytes;
 
     @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            defaultValue = "1",
-            description = "Rounds; the result is the median (default ${DEFAULT-VALUE}).")
-    private int rounds;
-
-    @Option(
             names = "--variants",
             paramLabel = "NAME",
             split = ",",
@@ -172,13 +160,10 @@ public final class BenchLinkCommand implements VenationCommand {
                             + " and with 1 %% reordered packets. This takes about 20 minutes per round.")
     private boolean all;
 
-    @Option(names = "--json", description = "Print a JSON array instead of text.")
-    private boolean json;
-
-    private BenchOutput output;
-
     /** Called by picocli. */
-    public BenchLinkCommand() {}
+    public BenchLinkCommand() {
+        super(1);
+    }
 
     /** A transfer to compare with TCP BBR. */
     private enum Variant {
@@ -192,7 +177,7 @@ public final class BenchLinkCommand implements VenationCommand {
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    protected void run() throws IOException, InterruptedException {
         if (burst < 1 || megabytes < 1 || rounds < 1 || delaySeconds < 1) {
             throw new ParameterException(
                     spec.commandLine(), "--burst, --mb, --rounds and --seconds must be at least 1");
@@ -219,7 +204,6 @@ public final class BenchLinkCommand implements VenationCommand {
         if (variants == null) {
             variants = all ? EnumSet.allOf(Variant.class) : EnumSet.of(Variant.CUBIC, Variant.SEND, Variant.OPEN);
         }
-        output = new BenchOutput(spec, json);
         output.line("%s", Machine.describe());
         output.line(
                 "Venation: %s",
@@ -242,8 +226,6 @@ public final class BenchLinkCommand implements VenationCommand {
                 }
             }
         }
-        output.finish();
-        return 0;
     }
 
     private List<LineSettings> lines() {
@@ -285,26 +267,19 @@ public final class BenchLinkCommand implements VenationCommand {
     /** Measures all variants on one line in turns. */
     private void measure(final LineSettings settings, final LineTransfers transfers)
             throws IOException, InterruptedException {
-        final Map<String, double[]> megabits = new LinkedHashMap<>();
-        for (int round = 0; round < rounds; round++) {
-            for (final Map.Entry<String, Double> rate :
-                    round(settings, transfers, round + 1).entrySet()) {
-                megabits.computeIfAbsent(rate.getKey(), name -> new double[rounds])[round] = rate.getValue() / 125e3;
-            }
-        }
-        megabits.values().forEach(Arrays::sort);
+        final Figures<String> megabits = new Figures<>();
+        megabits.measure(0, rounds, round -> {
+            round(settings, transfers, round + 1).forEach((name, rate) -> megabits.add(name, rate / 125e3));
+        });
         output.line("%s", settings);
-        megabits.forEach((name, sorted) -> {
-            final double median = Spread.of(sorted).median();
-            final double ratio = median / Spread.of(megabits.get(BBR)).median();
+        megabits.forEach((name, figure) -> {
+            final double ratio = figure.median() / megabits.get(BBR).median();
             output.line(
                     "  %-19s %6.1f Mbit/s (%.1f..%.1f), %.2f x BBR",
-                    name, median, sorted[0], sorted[rounds - 1], ratio);
+                    name, figure.median(), figure.min(), figure.max(), ratio);
             final Map<String, Object> row = output.row("link", name);
             row.putAll(settings.toMap());
-            row.put("mbit_per_s", median);
-            row.put("mbit_per_s_min", sorted[0]);
-            row.put("mbit_per_s_max", sorted[rounds - 1]);
+            figure.put(row, "mbit_per_s", "mbit_per_s_min", "mbit_per_s_max");
             row.put("ratio_to_bbr", ratio);
             row.put("rounds", rounds);
         });

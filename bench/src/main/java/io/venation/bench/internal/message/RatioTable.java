@@ -1,62 +1,57 @@
 package io.venation.bench.internal.message;
 
 import io.venation.bench.internal.measure.BenchOutput;
+import io.venation.bench.internal.measure.Figure;
+import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.measure.Spread;
 import io.venation.cli.Interruption;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.IntStream;
 
-/** Collects the values of all rounds, and prints their medians. It divides the first variant of a quantity by each other one. */
-public final class Figures {
+/** Prints the medians of {@link Figures} with their units. It divides the first variant of a quantity by each other one. */
+public final class RatioTable {
     public static final String VENATION = "venation";
     static final String RATE = "messages/s";
 
     private record Quantity(String what, long length, String unit) {}
 
-    private final Map<Quantity, Map<String, List<Double>>> quantities = new LinkedHashMap<>();
+    private final Figures<Quantity> figures = new Figures<>();
 
     private final String lengthField;
 
-    Figures() {
+    RatioTable() {
         this("message_bytes");
     }
 
-    /** Creates figures whose length has this name in JSON. */
-    public Figures(final String lengthField) {
+    /** Creates a table whose lengths have this name in JSON. */
+    public RatioTable(final String lengthField) {
         this.lengthField = lengthField;
     }
 
     /** Adds the value of one round. Ends the benchmark after Ctrl-C. */
     public void add(final String what, final long length, final String variant, final double value, final String unit) {
         Interruption.require();
-        quantities
-                .computeIfAbsent(new Quantity(what, length, unit), _ -> new LinkedHashMap<>())
-                .computeIfAbsent(variant, _ -> new ArrayList<>())
-                .add(value);
+        figures.add(new Quantity(what, length, unit), variant, value);
     }
 
     /** Prints the figures below a description of their conditions. */
     public void print(final BenchOutput output, final String setting) {
         output.line("");
         output.line("%s", setting);
-        quantities.forEach((quantity, variants) -> {
+        figures.forEach((quantity, _) -> {
+            final Map<String, Figure> variants = figures.row(quantity);
             final String first = variants.keySet().iterator().next();
-            variants.forEach((variant, values) -> {
-                print(output, setting, quantity, variant, values);
+            final Quantity ratio = new Quantity(quantity.what, quantity.length, "ratio");
+            variants.forEach((variant, figure) -> {
+                print(output, setting, quantity, variant, figure);
                 if (!variant.equals(first)) {
-                    final List<Double> ratios = IntStream.range(0, values.size())
-                            .mapToObj(round -> variants.get(first).get(round) / values.get(round))
-                            .toList();
                     print(
                             output,
                             setting,
-                            new Quantity(quantity.what, quantity.length, "ratio"),
+                            ratio,
                             first + " / " + variant,
-                            ratios);
+                            variants.get(first).over(figure));
                 }
             });
         });
@@ -67,15 +62,16 @@ public final class Figures {
             final String setting,
             final Quantity quantity,
             final String variant,
-            final List<Double> values) {
-        final Spread spread =
-                Spread.of(values.stream().mapToDouble(Double::doubleValue).toArray());
+            final Figure figure) {
+        final Spread spread = figure.spread();
         final Map<String, Object> row = output.row(quantity.what, variant);
         row.put(lengthField, quantity.length);
         row.put("setting", setting);
         row.put("unit", quantity.unit);
         row.putAll(spread.json());
-        row.put("values", values.stream().map(Spread::finite).toList());
+        row.put(
+                "values",
+                Arrays.stream(figure.values()).mapToObj(Spread::finite).toList());
         output.line(
                 "%-22s %,9d B  %-32s %10s %s%s",
                 quantity.what,
@@ -83,7 +79,7 @@ public final class Figures {
                 variant,
                 text(spread.median()),
                 quantity.unit,
-                values.size() == 1 ? "" : " (" + text(spread.low()) + " to " + text(spread.high()) + ")");
+                figure.values().length == 1 ? "" : " (" + text(spread.low()) + " to " + text(spread.high()) + ")");
     }
 
     private static String text(final double value) {
