@@ -184,6 +184,8 @@ public final class BenchLatencyCommand extends RoundsCommand {
             }
             sums.put(name, sum);
         }
-        Files.writeString(hdrDirectory.resolve(transport + ".svg"), PercentilePlot.svg(Machine.describe(), sums));
+        Files.writeString(
+                hdrDirectory.resolve(transport + ".svg"),
+                PercentilePlot.svg(Machine.describe(), sums).document());
     }
 }

@@ -1,11 +1,11 @@
 package io.venation.bench.internal.survey;
 
 import io.venation.bench.internal.measure.Spread;
+import io.venation.bench.internal.measure.Svg;
 import io.venation.bench.internal.stream.PercentilePlot;
 import io.venation.bench.internal.stream.ThroughputCommand;
 import io.venation.bench.internal.survey.Series.Topic;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Writes the results of {@code venation bench all} as one HTML page that needs no other file and no script. */
@@ -51,8 +51,7 @@ final class Report {
         for (final Topic topic : results.topics()) {
             report.add("<h2>%s</h2>\n<p>%s</p>\n", topic.title, explanation(topic));
             if (topic == Topic.LATENCY) {
-                final String svg = PercentilePlot.svg("", results.roundTrips());
-                report.html.append(svg, svg.indexOf("<svg"), svg.length());
+                report.html.append(PercentilePlot.svg("", results.roundTrips()).element());
             }
             report.table(topic, results.of(topic));
         }
@@ -107,27 +106,22 @@ final class Report {
         final String colour = isOtherLibrary(series)
                 ? "#e0b050"
                 : series == memory || series.name().contains(" " + ThroughputCommand.RAW) ? "#bbb" : "#4a90c8";
-        html.append("<svg viewBox=\"0 0 100 10\" preserveAspectRatio=\"none\" aria-hidden=\"true\">");
+        final Svg svg = new Svg(100, 10, "preserveAspectRatio", "none", "aria-hidden", true);
         if (value.median() > scale) {
-            add("<path d=\"M0 0H97L100 5L97 10H0z\" fill=\"%s\"/>", colour);
+            svg.shape("path", "d", "M0 0H97L100 5L97 10H0z", "fill", colour);
         } else {
-            add("<rect width=\"%s\" height=\"10\" fill=\"%s\"/>", x(value.median(), scale), colour);
-            add("<path d=\"M%s 5H%s\" stroke=\"#000\"/>", x(value.low(), scale), x(value.high(), scale));
+            svg.rectangle(0, 0, 100 * value.median() / scale, 10, colour);
+            svg.line(100 * value.low() / scale, 5, 100 * value.high() / scale, 5, "#000");
         }
         if (memory != null) {
-            add(
-                    "<path d=\"M%s 0V10\" stroke=\"#c02626\" stroke-width=\".4\"/>",
-                    x(memory.value().median(), scale));
+            final String x = Svg.number(100 * memory.value().median() / scale);
+            svg.shape("path", "d", "M" + x + " 0V10", "stroke", "#c02626", "stroke-width", 0.4);
         }
-        html.append("</svg>");
+        html.append(svg.element());
     }
 
     private static boolean isOtherLibrary(final Series series) {
         return series.name().contains(ThroughputCommand.PEER);
-    }
-
-    private static String x(final double value, final double scale) {
-        return String.format(Locale.ROOT, "%.2f", 100 * value / scale);
     }
 
     /** Appends markup, and escapes the texts in it. */
