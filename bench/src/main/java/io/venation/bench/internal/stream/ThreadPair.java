@@ -1,15 +1,12 @@
 package io.venation.bench.internal.stream;
 
 import io.venation.bench.internal.measure.Spread;
+import io.venation.store.internal.LibC;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
-import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -105,21 +102,10 @@ public final class ThreadPair implements AutoCloseable {
 
     /** Calls a function of the C library for this thread. Returns the mask after the call, or an empty one after a failure. */
     private static BitSet affinity(final String name, final BitSet mask) {
-        final Linker linker = Linker.nativeLinker();
-        final MethodHandle function = linker.downcallHandle(
-                linker.defaultLookup().findOrThrow(name),
-                FunctionDescriptor.of(
-                        ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.ADDRESS));
-        try (Arena arena = Arena.ofConfined()) {
-            final MemorySegment bytes = arena.allocate(MASK_LENGTH, Long.BYTES);
-            bytes.asByteBuffer().put(mask.toByteArray());
-            final int result = (int) function.invokeExact(0, (long) MASK_LENGTH, bytes);
-            return result == 0 ? BitSet.valueOf(bytes.asByteBuffer()) : new BitSet();
-        } catch (final RuntimeException | Error e) {
-            throw e;
-        } catch (final Throwable e) {
-            throw new AssertionError(e);
-        }
+        final byte[] bytes = Arrays.copyOf(mask.toByteArray(), MASK_LENGTH);
+        return LibC.call(name, 0, MASK_LENGTH, MemorySegment.ofArray(bytes)) == 0
+                ? BitSet.valueOf(bytes)
+                : new BitSet();
     }
 
     /**
