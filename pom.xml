@@ -502,8 +502,11 @@
               <doclint>none</doclint>
               <notimestamp>true</notimestamp>
               <detectJavaApiLink>false</detectJavaApiLink>
-              <!-- the generated codecs take longer than everything else -->
-              <excludePackageNames>io.venation.codec:io.venation.codec.*</excludePackageNames>
+              <!-- Not excludePackageNames, which needs a pattern for each depth of subpackages. -->
+              <sourceFileExcludes>
+                <sourceFileExclude>**/internal/**</sourceFileExclude>
+                <sourceFileExclude>io/venation/codec/**</sourceFileExclude>
+              </sourceFileExcludes>
               <additionalJOptions>
                 <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
               </additionalJOptions>
