@@ -77,8 +77,8 @@
       -Daeron.counters.buffer.length=1m</test.transport.options>
     <!-- target of make; check adds the sanitizers, the constant-time test and the emulated aarch64 -->
     <kernel.tests>run_tests</kernel.tests>
-    <!-- tags of the tests that the profile slow adds -->
-    <excludedGroups>slow,large</excludedGroups>
+    <!-- The profile slow adds the tests with the tags slow and large. The profile long adds those with slow and long. -->
+    <excludedGroups>slow,large,long</excludedGroups>
     <junit.version>6.1.3</junit.version>
     <slf4j.version>2.0.17</slf4j.version>
   </properties>
@@ -532,12 +532,12 @@
     <profile>
       <id>slow</id>
       <properties>
-        <excludedGroups/>
+        <excludedGroups>long</excludedGroups>
         <kernel.tests>check</kernel.tests>
         <test.compiler.level>4</test.compiler.level>
       </properties>
     </profile>
-    <!-- the tests that also run for a moment in every build, for as long as it takes: 100 GB, minutes, hundreds of kills -->
+    <!-- adds the tests with the tag long, and makes others longer: 100 GB, minutes, hundreds of kills; .ci/long uses it -->
     <profile>
       <id>long</id>
       <build>

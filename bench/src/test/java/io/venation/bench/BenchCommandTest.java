@@ -70,7 +70,7 @@ final class BenchCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldCompareCopiesWithRsync() throws IOException, InterruptedException {
         final int variantCount = EmulatedLine.isCommand("rsync") ? 2 : 1;
         assertRows(

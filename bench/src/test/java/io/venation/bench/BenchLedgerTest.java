@@ -6,8 +6,8 @@ import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Runs {@code bench ledger} with members that trust each other. As a class of its own, it runs beside the other tests. */
-@Tag("slow")
+/** Runs {@code bench ledger} with members that trust each other. */
+@Tag("long")
 final class BenchLedgerTest {
     @Test
     void shouldPrintRows() throws IOException, InterruptedException {

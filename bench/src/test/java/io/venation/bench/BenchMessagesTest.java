@@ -61,7 +61,7 @@ final class BenchMessagesTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldCarryAnApplicationWithALinkAndWithAeronArchive(@TempDir final Path directory)
             throws IOException, InterruptedException {
         final String cause = EmulatedLine.unavailabilityCause();

@@ -29,6 +29,7 @@ final class BenchProcessTest {
     private Path directory;
 
     @Test
+    @Tag("long")
     void shouldCompareALinkWithTcp() throws IOException, InterruptedException {
         final String cause = EmulatedLine.unavailabilityCause();
         assumeTrue(cause == null, cause);

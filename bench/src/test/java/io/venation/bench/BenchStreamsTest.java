@@ -28,10 +28,16 @@ final class BenchStreamsTest {
     @CsvSource({
         "latency --seconds 1 --rate 1000 --rounds 1, 4",
         "handshake --seconds 1 --strangers 100 --rounds 1, 4",
-        "monitoring --rounds 1 --warm-up 0, 3",
-        "ipc --rounds 1 --millis 50 --workers 1, 5",
         "ipc --rounds 1 --millis 5 --sweep, 21"
     })
+    @Tag("long")
+    void shouldPrintRowsOfLongerRuns(final String benchmark, final int rowCount)
+            throws IOException, InterruptedException {
+        assertRows(rowCount, benchmark);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"monitoring --rounds 1 --warm-up 0, 3", "ipc --rounds 1 --millis 50 --workers 1, 5"})
     @Tag("slow")
     void shouldPrintRows(final String benchmark, final int rowCount) throws IOException, InterruptedException {
         assertRows(rowCount, benchmark);

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Shows that the simulator finds mistakes. Each bug has the seed that found it. */
-@Tag("slow")
+@Tag("long")
 final class PlantedStoreBugsTest {
     private static final Digest NETWORK = new Digest(1, 2, 3, 4);
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Shows what breaks without each rule of {@code docs/internals/consensus.md}. Each bug has the seed that found it. */
-@Tag("slow")
+@Tag("long")
 final class PlantedConsensusBugsTest {
     /** The rules of a member. */
     private static class Member extends ReceiptConsensus {

@@ -79,11 +79,21 @@ final class MapProofTest {
 
     @Test
     @Tag("slow")
+    void shouldRefuseOtherBytes() {
+        changeBytes(11);
+    }
+
+    @Test
+    @Tag("long")
     void shouldRefuseAnyOtherByte() {
+        changeBytes(1);
+    }
+
+    private void changeBytes(final int step) {
         final byte[] key = key(0);
         final byte[] bytes = MapProof.of(state(1), key, this::frame).toBytes();
         assertArrayEquals("changed".getBytes(UTF_8), MapProof.check(bytes).value());
-        for (int i = 0; i < bytes.length; i++) {
+        for (int i = 0; i < bytes.length; i += step) {
             final byte[] changed = bytes.clone();
             changed[i] ^= 1;
             if (i < bytes.length - key.length) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Shows that the simulator finds mistakes in transactions. Each bug has the seed that found it. */
-@Tag("slow")
+@Tag("long")
 final class PlantedTransactionBugsTest {
     /** Creates the map of a member with a bug. */
     @FunctionalInterface

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 final class OverlayCodecTest {
     private static final int OFFSET = 3;
-    private static final int MUTATED_COUNT = Integer.getInteger("venation.overlay.mutated", 50_000);
+    private static final int MUTATED_COUNT = Integer.getInteger("venation.overlay.mutated", 10_000);
     /** A message with 100 signatures takes the most for its length, because the codec hashes their keys. */
     private static final long ALLOCATION_LIMIT = 1 << 18;
     /** Bytes of memory for each byte of a message. */

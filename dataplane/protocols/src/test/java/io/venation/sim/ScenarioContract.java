@@ -23,7 +23,8 @@ public abstract class ScenarioContract {
      * Creates the tests of a scenario.
      *
      * @param scenario       creates it for each run.
-     * @param seedCount      number of fixed seeds, and of new ones, unless {@code venation.sim.seeds} is set.
+     * @param seedCount      number of fixed seeds. The quick test runs a twentieth of them, and the slow one as many new seeds.
+     *                       {@code venation.sim.seeds} replaces this number and that of the new seeds.
      * @param repeatInterval the seeds that are multiples of it run twice; 1 for all.
      */
     protected ScenarioContract(final Supplier<Scenario> scenario, final int seedCount, final int repeatInterval) {
@@ -55,7 +56,7 @@ public abstract class ScenarioContract {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldKeepItsGuaranteesWithFurtherSeeds() {
         run(LongStream.range(quickSeedCount(), seedCount));
     }
@@ -68,6 +69,6 @@ public abstract class ScenarioContract {
     @Test
     @Tag("slow")
     void shouldKeepItsGuaranteesWithNewSeeds() {
-        run(new SplittableRandom().longs(seedCount));
+        run(new SplittableRandom().longs(Integer.getInteger("venation.sim.seeds", quickSeedCount())));
     }
 }

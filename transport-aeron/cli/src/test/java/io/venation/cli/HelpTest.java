@@ -61,7 +61,7 @@ class HelpTest {
 
     /** Runs an example without the files that it needs. Only a usage error counts. Skips commands that need a peer. */
     private void assertValid(final String example) throws Exception {
-        if (example.startsWith("try ")) { // TryCommandTest and .ci/run start these nodes
+        if (example.startsWith("try ")) { // TryCommandTest starts these nodes
             final CommandLine.ParseResult parsed =
                     VenationMain.describe().parseArgs(example.split(" ")).subcommand();
             final String scenario = parsed.matchedPositionalValue(0, "");

@@ -114,14 +114,16 @@ final class PublishedSystemsTest {
         }
     }
 
-    /** A {@code try} command starts processes and takes long, so only {@code .ci/run} runs it. */
+    /** A {@code try} command starts processes and takes long, so only {@code TryCommandTest} runs it. */
     @ParameterizedTest
     @MethodSource("commands")
     @Tag("slow")
     void shouldRunEachCommand(final String command) throws IOException {
         if (command.startsWith("try ")) {
-            final String script = Files.readString(ROOT.resolve(".ci/run"));
-            assertTrue(script.contains("\n./venation " + command + " "), ".ci/run lacks " + command);
+            final Path test = ROOT.resolve(
+                    "transport-aeron/cli/src/test/java/io/venation/cli/internal/trial/TryCommandTest.java");
+            final String words = '"' + command.replace(" ", "\",\"") + '"';
+            assertTrue(Files.readString(test).replaceAll("\\s", "").contains(words), () -> test + " lacks " + command);
         } else {
             final CommandRun run = CommandRun.of(command.split(" "));
             assertEquals(0, run.exitCode(), run::toString);

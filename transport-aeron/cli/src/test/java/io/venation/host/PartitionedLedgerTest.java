@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads a ledger during a network partition. */
-@Tag("slow")
+@Tag("long")
 final class PartitionedLedgerTest extends LedgerNodes {
     /** The service of this member keeps the role of the leader during the cut. */
     @Test

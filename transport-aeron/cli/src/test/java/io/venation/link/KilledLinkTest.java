@@ -175,6 +175,7 @@ final class KilledLinkTest {
     }
 
     @Test
+    @Tag("long")
     void shouldWriteEachMessageOnceAcrossKillsAndATakeOver() throws Exception {
         writesMessages = true;
         startAndKillInTurns();

@@ -172,7 +172,7 @@ final class ClusterLedgerTest extends LedgerNodes {
      */
     @ParameterizedTest
     @ValueSource(strings = {"c/ledger", "c/ledger/archive"})
-    @Tag("slow")
+    @Tag("long")
     void shouldKeepOutAMemberThatHasLostItsLog(final String lost) throws Exception {
         final VenationNode first = launch("a", FreePort.find(PORT_COUNT), null);
         final Invitation invitation = first.invite(DAY_MS);
@@ -205,7 +205,7 @@ final class ClusterLedgerTest extends LedgerNodes {
      * lacks an answered command. If the wiped member still knows a certified state with that command, the members notice the loss and stop.
      */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldLoseACommandIfAWipedMemberKeepsItsNumber() throws Exception {
         final int[] ports = {FreePort.find(PORT_COUNT), FreePort.find(PORT_COUNT)};
         final VenationNode first = launch("a", FreePort.find(PORT_COUNT), null);
@@ -239,7 +239,7 @@ final class ClusterLedgerTest extends LedgerNodes {
 
     /** The damaged member and a lagging one are a majority, and start first. The third one has the only whole log. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldKeepACertifiedWriteAfterAFlippedBit() throws Exception {
         final int[] ports = {FreePort.find(PORT_COUNT), FreePort.find(PORT_COUNT), FreePort.find(PORT_COUNT)};
         final VenationNode first = launch("a", ports[0], null);

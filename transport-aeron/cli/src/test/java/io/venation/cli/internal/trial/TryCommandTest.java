@@ -72,7 +72,7 @@ final class TryCommandTest {
         IoUtil.delete(proof.getParent().toFile(), false);
     }
 
-    /** {@code .ci/run} does the same for 20 s, and {@link TryFaultsTest} for hundreds of faults. */
+    /** {@link TryFaultsTest} does the same for hundreds of faults. */
     @Test
     @Tag("slow")
     void shouldSurviveFaults() throws Exception {
@@ -254,7 +254,7 @@ final class TryCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldMoveMoneyAsTold() throws Exception {
         final CommandRun run = Forked.withInput("""
                 run 1

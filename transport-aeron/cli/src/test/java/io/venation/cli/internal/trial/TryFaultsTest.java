@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Injects hundreds of faults into each scenario of {@code venation try}. {@code .ci/run} runs each scenario for only 20 s. Each scenario has a
+ * Injects hundreds of faults into each scenario of {@code venation try}. Each scenario has a
  * method of its own, so that {@code .ci/long} can run it alone.
  */
 @EnabledIfSystemProperty(named = "venation.try.seconds", matches = ".+")

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Produces the cases of {@link CommitGuard} that need a network partition. */
-@Tag("slow")
+@Tag("long")
 final class PartitionedCommitGuardTest extends ProbedMembers {
     private static final int ATTEMPT_LIMIT = 10;
 

@@ -65,7 +65,7 @@ final class CommitGuardTest extends ProbedMembers {
 
     /** A member votes for a candidate that then falls silent. The leader still has a majority without that member. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldNotFollowALeaderAfterAVoteInALaterTerm() throws Exception {
         launchMembers();
         final int index = leader();

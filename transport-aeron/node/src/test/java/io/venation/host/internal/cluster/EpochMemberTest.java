@@ -155,6 +155,7 @@ final class EpochMemberTest extends LedgerNodes {
 
     /** For example, the disk was full when the member stored its state. */
     @Test
+    @Tag("long")
     void shouldStartAMemberAgainAfterAFailure() throws Exception {
         final AtomicBoolean isFull = new AtomicBoolean();
         application = store -> new FullDiskMap(new OrderedMap(store), isFull);
@@ -172,6 +173,7 @@ final class EpochMemberTest extends LedgerNodes {
     /** An election cannot succeed if the committed position is inside the last entry, or after the end of the log. */
     @ParameterizedTest
     @ValueSource(longs = {-32, 32})
+    @Tag("long")
     void shouldStartAMemberAgainAfterAWrongCommit(final long difference) throws Exception {
         final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
         put(node, "blue", true);

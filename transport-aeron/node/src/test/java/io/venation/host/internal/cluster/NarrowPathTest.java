@@ -95,6 +95,7 @@ final class NarrowPathTest extends LedgerNodes {
 
     /** The first leader misses a term. It must copy that part of the log from an archive, because the majority needs it afterwards. */
     @Test
+    @Tag("long")
     void shouldCommitAndCatchUpWithPacketsOf1280Bytes() throws Exception {
         isNarrow = true;
         launchMembers(ANY, ANY, ANY);

@@ -31,7 +31,7 @@ final class LedgerDiagnosisTest extends LedgerNodes {
 
     /** A firewall passes TCP and UDP at the port of one node, but not the four ports after it. The other two members continue. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldNameAMemberThatTheLogDoesNotReach() throws Exception {
         try (NodePath path = new NodePath((offset, _) -> offset == 0 || isOpen)) {
             final VenationNode first = launch("a", FreePort.find(PORT_COUNT), null);

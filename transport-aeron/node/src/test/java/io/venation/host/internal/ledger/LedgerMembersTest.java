@@ -130,7 +130,7 @@ final class LedgerMembersTest extends LedgerNodes {
 
     /** A removal is final, and only a member can recover the ledger. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldKeepAMajorityIfMembersAreRemoved() throws Exception {
         choosesMembers = true;
         final VenationNode first = launch("a", FreePort.find(PORT_COUNT), null);

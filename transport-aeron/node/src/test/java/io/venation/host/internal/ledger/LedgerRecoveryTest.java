@@ -40,7 +40,7 @@ final class LedgerRecoveryTest extends LedgerNodes {
 
     /** The backup is from an earlier epoch, so the member begins the log of the current one again. It never answers. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldRecoverASingleMemberFromABackup() throws Exception {
         final int port = FreePort.find(PORT_COUNT);
         final VenationNode member = launch("a", port, null);
@@ -93,7 +93,7 @@ final class LedgerRecoveryTest extends LedgerNodes {
 
     /** Two of three members are lost, and return after the third one has recovered the ledger. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldEndAnOldMemberAfterARecovery() throws Exception {
         final int[] ports = {FreePort.find(PORT_COUNT), FreePort.find(PORT_COUNT)};
         final VenationNode first = launch("a", ports[0], null);
@@ -132,7 +132,7 @@ final class LedgerRecoveryTest extends LedgerNodes {
 
     /** A new member did not run. So the user has recovered the ledger at another node. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldGiveUpARecoveryWithoutSuccess() throws Exception {
         final int[] ports = {FreePort.find(PORT_COUNT), FreePort.find(PORT_COUNT)};
         final VenationNode first = launch("a", ports[0], null);

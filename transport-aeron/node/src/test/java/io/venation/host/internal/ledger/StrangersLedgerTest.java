@@ -167,7 +167,7 @@ final class StrangersLedgerTest {
 
     /** The node still knows its votes. It copies a later state. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldContinueWithoutTheStateOfAMember() throws Exception {
         final int port = launchFour(false);
         put(nodes.getFirst(), "one");
@@ -185,7 +185,7 @@ final class StrangersLedgerTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldNeedANewKeyAfterTheLossOfItsVotes() throws Exception {
         final int port = launchFour(false);
         put(nodes.getLast(), "one");
@@ -201,7 +201,7 @@ final class StrangersLedgerTest {
 
     /** The fifth node replaces the liar, and has the proof too. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldProveThatAMemberLiesAndReplaceIt() throws Exception {
         launchFour(true);
         final Digest liar = nodes.getLast().id().digest();

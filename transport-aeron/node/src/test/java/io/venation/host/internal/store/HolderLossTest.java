@@ -126,6 +126,7 @@ final class HolderLossTest extends HolderNodes {
 
     /** The other node can still join the shard. */
     @Test
+    @Tag("long")
     void shouldReportADamagedFrameWithoutAnotherCopy() throws Exception {
         contents = file(LONG_LENGTH);
         final VenationNode node = launch(1, null);
@@ -143,6 +144,7 @@ final class HolderLossTest extends HolderNodes {
 
     /** Two of three disks are lost. */
     @Test
+    @Tag("long")
     void shouldContinueWithoutAMajorityOfTheHolders() throws Exception {
         contents = file(LONG_LENGTH);
         final VenationNode first = launch(1, null);
@@ -239,6 +241,7 @@ final class HolderLossTest extends HolderNodes {
 
     /** The state of the node is from a backup, and its frames are newer. Then it gets a new key. */
     @Test
+    @Tag("long")
     void shouldKeepFramesThatItsSavedMapDoesNotName() throws Exception {
         final VenationNode first = launch(1, null);
         put(first, contents);

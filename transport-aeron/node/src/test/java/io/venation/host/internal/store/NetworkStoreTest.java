@@ -305,7 +305,7 @@ final class NetworkStoreTest extends HolderNodes {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldBeginAStoreWithoutTheFounder() throws Exception {
         final VenationNode first = launch(withoutStore(1, null));
         final VenationNode second = launch(withoutStore(2, first.invite(TimeUnit.HOURS.toMillis(1))));

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the commands at nodes whose firewalls pass only TCP. */
+@Tag("long")
 final class BlockedUdpTest extends LedgerNodes {
     private volatile boolean isOpen;
 
@@ -42,7 +43,6 @@ final class BlockedUdpTest extends LedgerNodes {
     }
 
     @Test
-    @Tag("slow")
     void shouldNameTheNodesAndTheirPorts() throws Exception {
         try (NodePath founderPath = new NodePath((_, _) -> isOpen);
                 NodePath otherPath = new NodePath((_, _) -> isOpen)) {

@@ -281,7 +281,7 @@ final class LedgerCommandTest {
 
     /** Two of three members are lost with their directories. The last one, and a node that was no member, have the state. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldContinueAfterTheLossOfAMajority() throws Exception {
         final String first = address();
         final String second = address();
@@ -368,7 +368,7 @@ final class LedgerCommandTest {
 
     /** The nodes choose the members without help. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldSurviveTheEndOfTheFounder() throws Exception {
         final Forked founder = Forked.start(List.of(), Map.of(), words("a"));
         nodes.add(founder);

@@ -138,7 +138,7 @@ final class NamedLedgerCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldMarkProvisionalValuesUntilAMajorityReturns() throws Exception {
         final VenationNode a = launch("a");
         final VenationNode b = launch("b");
@@ -167,7 +167,7 @@ final class NamedLedgerCommandTest {
      * and must elect a leader without it.
      */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldLetAMemberCatchUp() throws Exception {
         final VenationNode a = launch("a");
         VenationNode b = launch("b");

@@ -227,7 +227,7 @@ final class NodeCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldStopACopyOfANode() throws Exception {
         startBoth();
         copy(folder.resolve("b"), folder.resolve("copy"));
