@@ -65,6 +65,7 @@ final class BenchCommandTest {
         "sync --frames 500 --differing 10 --rounds 2, 1",
         "replicate --mib 8 --rounds 1, 2"
     })
+    @Tag("slow")
     void shouldPrintRowsOfFiles(final String benchmark, final int rowCount) throws IOException, InterruptedException {
         assertRows(rowCount, benchmark, "--dir", directory.toString());
     }

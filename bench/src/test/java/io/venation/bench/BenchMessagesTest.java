@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs parts of {@code bench messages} with few messages. */
 final class BenchMessagesTest {
     @Test
+    @Tag("slow")
     void shouldMeasurePeersInOneRunAndLeaveNoFile(@TempDir final Path directory)
             throws IOException, InterruptedException {
         final List<Object> rows = JSON.std.listFrom(BenchRuns.output(

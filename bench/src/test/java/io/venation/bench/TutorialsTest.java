@@ -51,6 +51,7 @@ final class TutorialsTest {
     private Path home;
 
     @Test
+    @Tag("slow")
     void shouldMeasureAndCompareAsThePageShows() throws IOException, InterruptedException {
         follow("benchmarks");
     }

@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.venation.sim.Simulation;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 final class LoadsScenarioTest {
     /** The first seeds fail without a plan. In the last two, one small shard is too busy. */
     @ParameterizedTest

@@ -16,11 +16,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Kills a node at each step of a hand-over from the nodes 0, 1 and 2 to the nodes 1, 2 and 3. Node 4 writes all the time. */
+@Tag("slow")
 final class HandOverTest {
     private static final long NEXT_EPOCH = 3;
     private static final long LIMIT_MS = 120_000;

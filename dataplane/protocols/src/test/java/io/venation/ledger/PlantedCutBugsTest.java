@@ -14,10 +14,12 @@ import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Shows that the simulator finds mistakes with provisional writes. Each bug has the seed that found it. */
+@Tag("slow")
 final class PlantedCutBugsTest {
 
     /** Changes a map in a wrong way. */

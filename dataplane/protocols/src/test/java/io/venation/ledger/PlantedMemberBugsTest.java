@@ -4,10 +4,12 @@ import io.venation.consensus.Evidence;
 import io.venation.receipt.Digest;
 import io.venation.sim.PlantedBug;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Shows what one liar could do without the rules for changes of the members. Each bug has the seed that found it. */
+@Tag("slow")
 final class PlantedMemberBugsTest {
     private enum Bug {
         CHANGES_THE_MEMBERS_WITH_ONE_SIGNATURE(1, () -> new MembersScenario() {

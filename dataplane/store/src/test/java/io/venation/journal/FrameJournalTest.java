@@ -39,6 +39,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.SystemEpochClock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -524,6 +525,7 @@ class FrameJournalTest {
         "-30, 99, true, 21",
         "20000, 25, true, 28"
     })
+    @Tag("slow")
     void shouldDeleteNothingEarlyAfterAJumpOfTheClock(
             final long jumpDays, final int correctedDay, final boolean restarts, final int longestDays)
             throws Exception {

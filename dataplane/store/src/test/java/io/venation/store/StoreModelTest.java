@@ -5,6 +5,7 @@ import io.venation.hashing.Kernels;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Compares a store with a model over random operations. Between them, the store is closed, or left like a killed
  * process, and opened again.
  */
+@Tag("slow")
 class StoreModelTest {
     private static final int STEP_COUNT = 600;
 

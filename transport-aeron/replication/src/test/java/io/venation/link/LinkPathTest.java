@@ -34,6 +34,7 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -161,6 +162,7 @@ final class LinkPathTest extends LinkSites {
 
     @ParameterizedTest
     @EnumSource(names = {"SHARED", "DEDICATED"})
+    @Tag("slow")
     void shouldKeepItsConnectionWhileThePathChanges(final ThreadingMode mode) throws Exception {
         threads = mode;
         startSource(TcpFallback.AUTO);

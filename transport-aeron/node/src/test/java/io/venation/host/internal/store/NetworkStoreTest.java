@@ -133,6 +133,7 @@ final class NetworkStoreTest extends HolderNodes {
      * node accepts puts with an older one.
      */
     @Test
+    @Tag("slow")
     void shouldStoreFilesAfterARecoveryOfTheLedger() throws Exception {
         final VenationNode first = launch(1, null);
         final VenationNode second = launch(2, first.invite(TimeUnit.HOURS.toMillis(1)));

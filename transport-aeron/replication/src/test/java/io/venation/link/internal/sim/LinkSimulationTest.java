@@ -11,6 +11,7 @@ import java.lang.constant.MethodTypeDesc;
 import java.util.EnumSet;
 import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs simulated links, and shows that the audit finds faults that the release a1c51b39 has. */
 final class LinkSimulationTest {
     private static final int SEED_COUNT = Integer.getInteger("venation.link.seeds", 200);
+    private static final int QUICK_SEED_COUNT = Math.min(10, SEED_COUNT);
     private static final int REPEAT_INTERVAL = 20;
 
     private static LinkSimulation.Result run(final long seed) {
@@ -26,8 +28,17 @@ final class LinkSimulationTest {
 
     @Test
     void shouldKeepGuaranteesAndRepeatRuns() {
-        LongStream.range(0, SEED_COUNT)
-                .boxed()
+        runAll(LongStream.range(0, QUICK_SEED_COUNT));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepGuaranteesWithFurtherSeeds() {
+        runAll(LongStream.range(QUICK_SEED_COUNT, SEED_COUNT));
+    }
+
+    private static void runAll(final LongStream seeds) {
+        seeds.boxed()
                 .gather(Gatherers.mapConcurrent(
                         4 * Runtime.getRuntime().availableProcessors(), LinkSimulationTest::run))
                 .forEach(result -> {
@@ -57,6 +68,7 @@ final class LinkSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFindControlFileThatHidesMessages() throws ReflectiveOperationException {
         new PlantedBug(
                         "io.venation.journal.FrameJournal",
@@ -66,6 +78,7 @@ final class LinkSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldFindSinkThatReturnsToOldOriginal() throws ReflectiveOperationException {
         final ClassDesc relation = ClassDesc.of(Lineage.Relation.class.getName());
         new PlantedBug(

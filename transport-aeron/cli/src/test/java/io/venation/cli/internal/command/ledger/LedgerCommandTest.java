@@ -420,6 +420,7 @@ final class LedgerCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRecoverMembersThatTrustNobody() throws Exception {
         final List<VenationNode> all = new ArrayList<>();
         for (final String name : List.of("a", "b", "c", "d", "e", "f")) {

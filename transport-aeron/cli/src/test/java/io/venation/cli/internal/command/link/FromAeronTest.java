@@ -47,6 +47,7 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersReader;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -108,6 +109,7 @@ final class FromAeronTest extends StockDriverTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReportOnlyWhatAnotherSubscriberHasPassed() throws Exception {
         final Subscription other = aeron.addSubscription(IPC, streamId);
         final Publication publication = aeron.addExclusivePublication(IPC + "|session-id=7", streamId);
@@ -182,6 +184,7 @@ final class FromAeronTest extends StockDriverTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotCountTheMessagesOfAnotherSiteAfterAFailback() throws Exception {
         final Publication publication = aeron.addExclusivePublication(IPC, streamId);
         final Forked first = bridge(IPC);
@@ -206,6 +209,7 @@ final class FromAeronTest extends StockDriverTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldTellAllSitesThatAPublicationCanHaveComeAndGone() throws Exception {
         final Forked first = bridge(IPC);
         try (Publication publication = aeron.addExclusivePublication(IPC, streamId)) {
@@ -246,6 +250,7 @@ final class FromAeronTest extends StockDriverTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNotCountTheMessagesOfAJavaWriterAfterAKill() throws Exception {
         final Publication publication = aeron.addExclusivePublication(IPC, streamId);
         final Forked first = bridge(IPC);
@@ -300,6 +305,7 @@ final class FromAeronTest extends StockDriverTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReportAnUnfinishedMessageAndARevokedSession() throws Exception {
         final Forked bridge = bridge(IPC);
         try (Publication dying = aeron.addPublication(IPC, streamId)) {
@@ -342,6 +348,7 @@ final class FromAeronTest extends StockDriverTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldHoldThePublisherOnAFullDiskAndContinueInsideTheBatchAfterAKill() throws Exception {
         assumeTrue(SmallDisk.mount(folder, "size=8m"), "skipped: this user cannot mount a small disk");
         try {

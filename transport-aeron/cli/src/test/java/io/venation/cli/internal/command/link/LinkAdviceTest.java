@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -140,6 +141,7 @@ final class LinkAdviceTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNeedForceToGiveUpWhatASiteHasHad() throws IOException {
         site.write("write --lines", "a", "b", "c");
         try (JournalControl control = JournalControl.open(site.directory())) {

@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +58,7 @@ final class ToAeronTest extends StockDriverTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void shouldRepeatAMessageInWhichASubscriberHasLeft(final boolean isUdp) throws Exception {
         final String channel = isUdp ? "aeron:udp?linger=0|endpoint=127.0.0.1:" + FreePort.find() : IPC;
         write(messages(0, 300));
