@@ -277,7 +277,7 @@ final class TryCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldStoreFilesInANetworkAsTold(@TempDir final Path folder) throws Exception {
         final Path site = Files.createDirectory(folder.resolve("site"));
         Files.writeString(site.resolve("index.html"), "<p>Hello");
