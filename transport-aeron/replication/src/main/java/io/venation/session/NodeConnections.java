@@ -3,6 +3,7 @@ package io.venation.session;
 import io.aeron.Image;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.LineOptions;
+import io.venation.aeron.internal.connection.PeerConnection;
 import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.security.DatagramKeys;
 import io.venation.security.DatagramPeer;
@@ -200,7 +201,7 @@ public final class NodeConnections implements AutoCloseable {
     }
 
     /** Accepts connections at the address of an endpoint until the result is closed. */
-    SecureListener listen(final SessionEndpoint endpoint, final NodeConnection.Server own) {
+    SecureListener listen(final SessionEndpoint endpoint, final PeerConnection.Server own) {
         try {
             return SecureListener.open(endpoint.address(), keys, ignored -> addClient(own), clock);
         } catch (final IOException e) {
@@ -208,7 +209,7 @@ public final class NodeConnections implements AutoCloseable {
         }
     }
 
-    private NodeConnection addClient(final NodeConnection.Server own) {
+    private NodeConnection addClient(final PeerConnection.Server own) {
         clients.values().removeIf(NodeConnection::hasEnded);
         final NodeConnection connection = NodeConnection.toClient(datagramKeys, features(), own);
         clients.put(connection.peer(), connection);

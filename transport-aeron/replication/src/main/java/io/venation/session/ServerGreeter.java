@@ -2,6 +2,7 @@ package io.venation.session;
 
 import io.aeron.Subscription;
 import io.venation.aeron.internal.connection.Access;
+import io.venation.aeron.internal.connection.PeerConnection;
 import io.venation.aeron.internal.path.NetworkPath;
 import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.security.TrustedNode;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Serves the clients of a {@link SessionServer} before they have a session. Thread-safe. */
-final class ServerGreeter implements NodeConnection.Server {
+final class ServerGreeter implements PeerConnection.Server {
     private record Requirement(String permission, Predicate<TrustedNode> isAllowed) {}
 
     private final SessionContext context;

@@ -45,7 +45,7 @@ public final class EndpointKeys {
                 || channel.isDynamicControlMode()
                 || channel.isResponseControlMode()
                 || channel.isChannelSendTimestampEnabled()
-                || channel.hasExplicitEndpoint() && nodes.address(node(channel)) == null) {
+                || (channel.hasExplicitEndpoint() && nodes.address(node(channel)) == null)) {
             throw new IllegalArgumentException(channel.originalUriString()
                     + ": a channel between nodes must have the name of a node as its host, or control-mode=manual");
         }
