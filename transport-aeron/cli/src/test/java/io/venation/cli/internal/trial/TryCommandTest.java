@@ -254,7 +254,7 @@ final class TryCommandTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void shouldMoveMoneyAsTold() throws Exception {
         final CommandRun run = Forked.withInput("""
                 run 1
@@ -277,7 +277,7 @@ final class TryCommandTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void shouldStoreFilesInANetworkAsTold(@TempDir final Path folder) throws Exception {
         final Path site = Files.createDirectory(folder.resolve("site"));
         Files.writeString(site.resolve("index.html"), "<p>Hello");
