@@ -502,11 +502,8 @@
               <doclint>none</doclint>
               <notimestamp>true</notimestamp>
               <detectJavaApiLink>false</detectJavaApiLink>
-              <!-- Not excludePackageNames, which needs a pattern for each depth of subpackages. -->
-              <sourceFileExcludes>
-                <sourceFileExclude>**/internal/**</sourceFileExclude>
-                <sourceFileExclude>io/venation/codec/**</sourceFileExclude>
-              </sourceFileExcludes>
+              <!-- Each depth of subpackages needs its pattern. -->
+              <excludePackageNames>*.codec:*.codec.*:*.internal:*.internal.*:*.internal.*.*:*.internal.*.*.*</excludePackageNames>
               <additionalJOptions>
                 <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
               </additionalJOptions>
