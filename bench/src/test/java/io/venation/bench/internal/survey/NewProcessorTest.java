@@ -43,6 +43,11 @@ final class NewProcessorTest {
     }
 
     @Test
+    void shouldKnowTheStreamOfSkylakeWithTheVectorWidthThatItsJvmChooses() throws IOException {
+        assertTrue(new Guard(KNOWN, "avx512/256").knows(Guard.STREAM));
+    }
+
+    @Test
     void shouldNotExpectPortableKernelsToBeatScalarOnes() throws Exception {
         final Guard guard = new Guard(NEW, "portable/128");
         assertEquals(List.of(), guard.check(part(BLAKE3, 0.5)));
