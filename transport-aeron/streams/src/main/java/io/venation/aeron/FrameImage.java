@@ -93,6 +93,9 @@ public final class FrameImage {
     /** Set by {@link #stop}, which a handler or another thread can call. */
     private volatile boolean isStopped;
 
+    /** The thread of the last poll. Only that one knows whether the buffers are in use. */
+    private Thread poller;
+
     private boolean isPolling;
     private boolean isEnded;
 
@@ -321,12 +324,13 @@ public final class FrameImage {
             ahead.close();
         }
         isEnded = true;
-        if (!isPolling) {
+        if (!isPolling && Thread.currentThread().equals(poller)) {
             free();
         }
     }
 
-    private void free() {
+    /** Frees the buffers after {@link #close}. No thread may be inside a poll. */
+    void free() {
         inlineRun.trim();
         if (ahead != null) {
             ahead.trim();
@@ -364,6 +368,7 @@ public final class FrameImage {
         rejectHandler = rejects;
         handledLimit = limit;
         handledCount = 0;
+        poller = Thread.currentThread();
         isPolling = true;
     }
 

@@ -310,10 +310,11 @@ public final class FrameSubscription implements AutoCloseable {
     }
 
     private void release() {
-        for (final FrameImage image : images) {
+        leaving.addAll(List.of(images));
+        for (final FrameImage image : leaving) {
             image.close();
+            image.free();
         }
-        leaving.forEach(FrameImage::close);
         CloseHelper.close(pool);
         onRelease.run();
         client.run(() -> {

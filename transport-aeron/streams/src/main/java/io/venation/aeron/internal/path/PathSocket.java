@@ -183,6 +183,9 @@ public final class PathSocket {
     synchronized SegmentedSocket segments() {
         if (segments == null) {
             segments = new SegmentedSocket(channel);
+            if (isClosed) { // the descriptor can belong to another socket now
+                segments.close();
+            }
         }
         return segments;
     }
