@@ -71,13 +71,6 @@ final class PathChannels {
         return uri.toString();
     }
 
-    /** Returns a channel of frames. If the user has chosen no MTU, its datagrams may grow on a path with jumbo frames. */
-    static String frames(final String channel, final int chosenMtu, final InetAddress remote) {
-        return chosenMtu != 0 || remote.isLoopbackAddress()
-                ? channel
-                : channel + "|" + NetworkPaths.GROWTH_PARAMETER + "=true";
-    }
-
     /** Returns the MTU for a host. It is lower than usual if the own interface is a tunnel, so that datagrams need no pieces. */
     static int defaultMtu(final InetAddress remote, final InetAddress local) throws IOException {
         final int usual = ChannelProfile.mtu(remote, Profile.current());

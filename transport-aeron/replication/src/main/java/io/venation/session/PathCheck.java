@@ -25,7 +25,10 @@ public final class PathCheck {
     /** Null without keys. */
     private final NodeConnection connection;
 
-    private PathCheck(final SessionContext context, final NodeConnection connection) {
+    private final Runnable onLostBatches;
+
+    private PathCheck(final SessionContext context, final NodeConnection connection, final Runnable onLostBatches) {
+        this.onLostBatches = onLostBatches;
         this.context = context;
         this.connection = connection;
     }
@@ -40,6 +43,19 @@ public final class PathCheck {
      * @throws IllegalArgumentException if the driver is not embedded, or the endpoint has no UDP address.
      */
     public static PathReport run(final SessionContext context, final SessionEndpoint endpoint) {
+        return run(context, endpoint, () -> {});
+    }
+
+    /**
+     * Runs the test, as above.
+     *
+     * @param context       with an embedded driver.
+     * @param endpoint      of the server.
+     * @param onLostBatches is called if single datagrams arrive, but in one direction none that leave in a batch (segmentation offload).
+     * @return the result.
+     */
+    public static PathReport run(
+            final SessionContext context, final SessionEndpoint endpoint, final Runnable onLostBatches) {
         final NetworkPaths paths = NetworkPaths.of(context.aeron());
         final InetSocketAddress server = PathChannels.server(endpoint);
         if (paths == null || server == null) {
@@ -53,7 +69,7 @@ public final class PathCheck {
                         PathChannels.shared(PathChannels.replies(endpoint), connection.socketTag(context.aeron())));
         try (Subscription socket = ChannelKeys.addSubscription(
                 context.aeron(), channel, context.random().nextInt())) {
-            final PathCheck check = new PathCheck(context, connection);
+            final PathCheck check = new PathCheck(context, connection, onLostBatches);
             if (connection == null) {
                 return check.withoutKeys(paths.connect(socket, server));
             }
@@ -90,6 +106,9 @@ public final class PathCheck {
         }
         final Access access = connection == null ? null : connection.access();
         final PathState state = path.state();
+        if (state.losesBatches()) {
+            onLostBatches.run();
+        }
         return new PathReport(
                 connection == null ? null : connection.peer().node(),
                 access == null ? null : access.command(),

@@ -487,7 +487,7 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
 
     /** Opens a stream to the peer, which the caller owns. */
     final ExclusivePublication publish(final String channel, final int streamId) {
-        final String routed = path == null ? channel : path.channel(channel, false);
+        final String routed = path == null ? channel : path.channel(channel);
         return ChannelKeys.addPublication(
                 context.aeron(), connection == null ? routed : ChannelKeys.sendTo(routed, connection.peer()), streamId);
     }

@@ -5,6 +5,7 @@ import io.aeron.ChannelUriStringBuilder;
 import io.aeron.CommonContext;
 import io.aeron.Subscription;
 import io.venation.aeron.ChannelProfile;
+import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.security.internal.HostAddresses;
 import io.venation.tuning.ChannelLimits;
@@ -98,7 +99,7 @@ public record SessionEndpoint(
                 HostAddresses.text(host, port),
                 InetSocketAddress.createUnresolved(host, port),
                 null,
-                PathChannels.frames(
+                NetworkPaths.growing(
                         udp(endpoint)
                                 .mtu(chosenMtu)
                                 .termLength(frameTermLength(remote, frameLimit))
@@ -171,7 +172,7 @@ public record SessionEndpoint(
             return ipc().frameChannel();
         }
         final InetAddress remote = InetAddress.getByName(HostAddresses.host(sourceIdentity));
-        return PathChannels.frames(
+        return NetworkPaths.growing(
                 udp(HostAddresses.text(HostAddresses.host(sourceIdentity), framesPort))
                         .mtu(mtu != 0 ? mtu : PathChannels.defaultMtu(remote, HostAddresses.local(remote)))
                         .termLength(frameTermLength(remote, Long.MAX_VALUE))

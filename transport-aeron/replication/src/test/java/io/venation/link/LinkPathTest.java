@@ -237,6 +237,18 @@ final class LinkPathTest extends LinkSites {
     }
 
     @ParameterizedTest
+    @CsvSource({"0, true", "150, true", "1300, false"})
+    @Tag("slow")
+    void shouldStepDownIfProbesPassButDataIsLost(final int dataLimit, final boolean usesTcp) throws Exception {
+        startSource(TcpFallback.AUTO);
+        gateway.dataLimit = dataLimit;
+        startSink("sink", TcpFallback.AUTO);
+        replicate();
+        await(path -> path.usesTcp() == usesTcp && (usesTcp || path.receiveMtu() == 1_280));
+        assertEquals(0, logged("handshake") + logged("did not open"), sinkLog::toString);
+    }
+
+    @ParameterizedTest
     @CsvSource({"ALWAYS, AUTO", "AUTO, ALWAYS"})
     void shouldSendNoUdpIfOneEndForcesTcp(final TcpFallback source, final TcpFallback sink) throws Exception {
         startSource(source);

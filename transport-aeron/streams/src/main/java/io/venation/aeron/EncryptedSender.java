@@ -207,7 +207,9 @@ public final class EncryptedSender implements AutoCloseable {
                 closeSocket();
             }
         }
-        return connection.path().channel(address.channel(), context.mtuLength() == 0);
+        return connection
+                .path()
+                .channel(NetworkPaths.growing(address.channel(), context.mtuLength(), server.getAddress()));
     }
 
     private void closeSocket() {

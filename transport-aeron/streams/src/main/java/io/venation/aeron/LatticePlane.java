@@ -501,8 +501,10 @@ public final class LatticePlane implements AutoCloseable {
         for (final MessagePublication publication : messagePublications) {
             if (driver != null && !isDrained(publication)) {
                 context.errorHandler()
-                        .onError(new IllegalStateException("streamId=" + publication.streamId()
-                                + ": closed before a subscriber had all messages. Raise closeTimeoutNs"));
+                        .onError(
+                                new IllegalStateException(
+                                        "streamId=" + publication.streamId()
+                                                + ": closed before a subscriber had all messages. If it was only slow, raise closeTimeoutNs"));
             }
         }
     }

@@ -33,6 +33,9 @@ final class ConnectionInput {
     /** Messages after which the reader lets other virtual threads run. It would never wait if a peer sends fast enough. */
     private static final int TURN_LENGTH = 256;
 
+    /** Each part of a message shows that the peer lives, because a whole one can take seconds on a slow path. */
+    private static final int PART_LENGTH = 16 * 1024;
+
     /** A node has refused the connection. The message continues a sentence that starts with the name of this node. */
     static final class RefusedException extends IOException {
         private static final long serialVersionUID = 1L;
@@ -169,12 +172,14 @@ final class ConnectionInput {
             message = new byte[limit];
             buffer.wrap(message);
         }
-        input.readFully(message, 0, length);
+        for (int offset = 0; offset < length; offset += PART_LENGTH) {
+            input.readFully(message, offset, Math.min(PART_LENGTH, length - offset));
+            heardNs = clock.nanoTime();
+        }
         header.wrap(buffer, 0);
         if (header.blockLength() > length - MessageHeaderDecoder.ENCODED_LENGTH) {
             throw invalid();
         }
-        heardNs = clock.nanoTime();
         return length;
     }
 

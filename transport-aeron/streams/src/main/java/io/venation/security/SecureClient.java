@@ -3,6 +3,7 @@ package io.venation.security;
 import io.venation.security.ConnectionInput.Greeting;
 import io.venation.security.ConnectionInput.RefusedException;
 import io.venation.security.internal.HostAddresses;
+import io.venation.security.internal.TunnelEnd;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -32,6 +33,9 @@ public final class SecureClient implements AutoCloseable {
     private static final long CONNECT_NS = TimeUnit.MILLISECONDS.toNanos(CONNECT_MS);
     /** Time for an attempt, if a stranger answers with one byte after the other. */
     private static final long ATTEMPT_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Streams end after 10 s without a datagram. If they use the connection, a new one must replace it before that. */
+    private static final long TUNNEL_SILENCE_NS = TimeUnit.SECONDS.toNanos(4);
 
     private static final long CONNECTION_LIFE_NS = TimeUnit.DAYS.toNanos(1);
 
@@ -339,6 +343,11 @@ public final class SecureClient implements AutoCloseable {
             final SecureConnection last = connection;
             if (last != null && nowNs - checkedNs >= CHECK_INTERVAL_NS) { // its keys remain valid if it is lost
                 checkedNs = nowNs;
+                if (handler instanceof final TunnelEnd tunnel
+                        && tunnel.carriesStreams()
+                        && nowNs - last.input().heardNs() > TUNNEL_SILENCE_NS) {
+                    last.drop();
+                }
                 final TrustedNodes trusted = keys.trustedOrNone();
                 if (!last.check(nowNs, trusted, keys.currentKey().id())) {
                     removal = trusted.removal(name);

@@ -121,13 +121,17 @@ final class EncryptedStreamTest {
 
     @Test
     @Tag("slow")
-    void shouldFollowItsPathThroughNatATunnelAndBlockedUdp() throws Exception {
+    void shouldFollowItsPathThroughNatATunnelLostDataAndASilentConnection() throws Exception {
         final NatGateway nat = own(new NatGateway(HostAddresses.parse(address).getPort()));
         final EncryptedSender sender = own(EncryptedSender.connect(sending, siteA, "site-b:" + nat.port()));
         final MessagePublication publication = sender.addMessagePublication(10);
         final String text = "x".repeat(20_000);
-        for (final Runnable change :
-                List.<Runnable>of(() -> {}, nat::forgetMappings, () -> nat.mtu(1_300), () -> nat.mtu(0))) {
+        for (final Runnable change : List.<Runnable>of(
+                () -> {},
+                nat::forgetMappings,
+                () -> nat.mtu(1_300),
+                () -> nat.dataLimit = 0,
+                nat::silenceConnections)) {
             change.run();
             offer(publication, text);
             assertEquals("site-a: " + text, next());

@@ -202,7 +202,10 @@ final class MessageStreamTest {
             send(out, 0, 1);
             Turns.until(() -> out.counters().framesSealed() == 1);
         }
-        assertEquals(List.of("streamId=1: closed before a subscriber had all messages. Raise closeTimeoutNs"), errors);
+        assertEquals(
+                List.of(
+                        "streamId=1: closed before a subscriber had all messages. If it was only slow, raise closeTimeoutNs"),
+                errors);
     }
 
     @Test

@@ -41,6 +41,9 @@ public interface TunnelEnd {
      */
     void onDatagrams(DirectBuffer message, int offset, int length) throws IOException;
 
+    /** Returns whether the streams of at least one end use the connection. */
+    boolean carriesStreams();
+
     /** Answers a client that asks whether it may use this server. */
     void onAccessRequest() throws IOException;
 

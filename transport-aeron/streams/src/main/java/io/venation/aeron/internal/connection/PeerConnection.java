@@ -101,6 +101,11 @@ public abstract class PeerConnection implements ConnectionHandler, TunnelEnd {
     }
 
     @Override
+    public boolean carriesStreams() {
+        return path != null && path.state().usesTcp();
+    }
+
+    @Override
     public void onAccessRequest() throws IOException {
         if (own != null) {
             output.send(own.access(peer.node()).encode());

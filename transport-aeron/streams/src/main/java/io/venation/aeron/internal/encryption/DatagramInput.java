@@ -100,6 +100,11 @@ public final class DatagramInput {
         return receivesBatches() ? plain.takenCount() : 1;
     }
 
+    /** Returns the length of the longest datagram that the last {@link #read} has put into a buffer, with its filler. */
+    public int sentLength(final ByteBuffer buffer) {
+        return receivesBatches() ? plain.takenLength() : buffer.position();
+    }
+
     /**
      * Receives a genuine datagram, or several merged ones.
      *

@@ -50,6 +50,7 @@ final class PlainDatagrams {
     private int firstIndex;
     private int endIndex;
     private int takenCount;
+    private int takenLength;
 
     PlainDatagrams(final DatagramCipher cipher, final Images images) {
         this.cipher = cipher;
@@ -97,8 +98,10 @@ final class PlainDatagrams {
         final int offset = offsets[firstIndex];
         final InetSocketAddress source = sources[firstIndex];
         int end = firstIndex + 1;
+        takenLength = offsets[end] - offset;
         if (end < endIndex && isOneFrame(firstIndex) && images.isAhead(frames, offset)) {
             while (end < endIndex && offsets[end + 1] - offset <= buffer.capacity() && continues(end)) {
+                takenLength = Math.max(takenLength, offsets[end + 1] - offsets[end]);
                 end++;
             }
         }
@@ -118,6 +121,11 @@ final class PlainDatagrams {
     /** Returns how many datagrams the last {@link #take} has removed. */
     int takenCount() {
         return takenCount;
+    }
+
+    /** Returns the length of the longest of them. */
+    int takenLength() {
+        return takenLength;
     }
 
     /** Returns whether a datagram is one whole frame of data, with or without filler. No frame has the length 0, with which filler begins. */

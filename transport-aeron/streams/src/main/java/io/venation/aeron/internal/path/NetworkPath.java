@@ -18,8 +18,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries all datagrams between this process and one peer. Each end uses one socket, and the server answers to the address that it
@@ -30,7 +28,6 @@ import org.slf4j.LoggerFactory;
  * <p>The driver's receiver makes all decisions. Its sender, the threads of the connection, and sessions read them.
  */
 public final class NetworkPath {
-    private static final Logger LOGGER = LoggerFactory.getLogger(NetworkPath.class);
     private static final AtomicInteger LAST_ID = new AtomicInteger();
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -77,8 +74,6 @@ public final class NetworkPath {
     private volatile PathState state = PathState.FIRST;
     private Pieces pieces;
     private volatile boolean mayBatch = true;
-    private boolean hasWarned;
-    private boolean hasWarnedOfBatches;
     private boolean hasTurned;
     private long usedNs;
 
@@ -301,7 +296,6 @@ public final class NetworkPath {
         if (mayBatch != batchesArrive) {
             mayBatch = batchesArrive;
             changeCount.incrementAndGet();
-            warnOfBatches();
         }
         final boolean usedTcp = usesTcp();
         final boolean hasShrunk = foundMtu < mtu;
@@ -310,16 +304,13 @@ public final class NetworkPath {
         if (hasShrunk || usesTcp() != usedTcp) {
             changeCount.incrementAndGet();
         }
-        if (usesTcp() && !usedTcp && !hasWarned) {
-            hasWarned = true;
-            LOGGER.warn(
-                    "UDP to {} is blocked, so the connection continues over TCP, which is slower on long paths."
-                            + " Allow UDP port {} of the server, and its answers",
-                    isClient
-                            ? Configuration.sourceIdentity(route().address())
-                            : "the client at " + tcpSource.getAddress().getHostAddress(),
-                    serverPort());
-        }
+    }
+
+    /** Names the other end for users. */
+    String peerName() {
+        return isClient || peer == null
+                ? Configuration.sourceIdentity(route().address())
+                : "the client at " + tcpSource.getAddress().getHostAddress();
     }
 
     void onOtherRoute() {
@@ -355,6 +346,7 @@ public final class NetworkPath {
 
     /** Records the length of a datagram or a piece. If this races with {@link #takeSentLength}, the next one counts. */
     void onSent(final int length) {
+        probes.delivery().onSent(length);
         if (length > sentLength) {
             sentLength = length;
         }
@@ -425,16 +417,6 @@ public final class NetworkPath {
         }
     }
 
-    private void warnOfBatches() {
-        if (!hasWarnedOfBatches) {
-            hasWarnedOfBatches = true;
-            LOGGER.warn(
-                    "Datagrams to {} are lost although single probes arrive, so they no longer leave in batches, which is slower."
-                            + " Check the network device. To test it: ethtool -K DEVICE tx-udp-segmentation off",
-                    Configuration.sourceIdentity(route().address()));
-        }
-    }
-
     /** Sends two copies of a probe as a batch. Returns false if they have not left. */
     boolean sendTwice(final ByteBuffer probe, final Route route) {
         final ByteBuffer batch = socket.batchBuffer();
@@ -473,7 +455,7 @@ public final class NetworkPath {
             return false;
         }
         hasStalled = false;
-        return !usesTcp();
+        return true;
     }
 
     boolean mayUseTcp() {
@@ -484,13 +466,10 @@ public final class NetworkPath {
         return isClosed;
     }
 
-    /** Returns a channel whose publication sends along this path. If its datagrams may grow, they use the whole MTU beyond loopback. */
-    public String channel(final String channel, final boolean mayGrow) {
+    /** Returns a channel whose publication sends along this path. */
+    public String channel(final String channel) {
         final ChannelUri uri = ChannelUri.parse(channel);
         uri.put(NetworkPaths.PATH_PARAMETER, Integer.toString(id));
-        if (mayGrow && !route().address().getAddress().isLoopbackAddress()) {
-            uri.put(NetworkPaths.GROWTH_PARAMETER, "true");
-        }
         return uri.toString();
     }
 }

@@ -6,6 +6,7 @@ import io.aeron.Subscription;
 import io.aeron.driver.Configuration;
 import io.venation.internal.CallGate;
 import io.venation.security.DatagramCipher;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
@@ -58,6 +59,11 @@ public final class NetworkPaths implements AutoCloseable {
         this.directory = directory;
         this.clock = clock;
         this.wake = wake;
+    }
+
+    /** Returns a channel whose datagrams may grow to the MTU of their path, unless the user has chosen an MTU or the peer is on loopback. */
+    public static String growing(final String channel, final int chosenMtu, final InetAddress remote) {
+        return chosenMtu != 0 || remote.isLoopbackAddress() ? channel : channel + "|" + GROWTH_PARAMETER + "=true";
     }
 
     /** Lets sessions find these paths. The driver must call {@link #onReceiverTurn} and {@link #pollAnswers}. */

@@ -3,7 +3,7 @@ package io.venation.aeron.internal.path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Chooses a simpler way to send while data is lost although probes arrive. Each stall takes one step down. After a minute, the path tries the
+ * Chooses a simpler way to send while data is lost although probes arrive. Each stall takes a step down. After a minute, the path tries the
  * step above. If that stalls again, it waits twice as long. One thread: the driver's receiver.
  */
 final class PathLadder {
@@ -29,16 +29,23 @@ final class PathLadder {
         return step;
     }
 
-    void onStall(final boolean mayUseTcp, final long nowNs) {
-        final Step lower = switch (step) {
-            case BATCHES -> Step.SINGLE_DATAGRAMS;
-            case SINGLE_DATAGRAMS -> Step.SHORT_DATAGRAMS;
-            case SHORT_DATAGRAMS, TCP -> mayUseTcp ? Step.TCP : Step.SHORT_DATAGRAMS;
-        };
-        if (lower != step && (step == Step.BATCHES || nowNs - changedNs >= SETTLE_NS)) {
+    /** Takes the next step that changes how the lost data leaves. Returns false if there is none. */
+    boolean onStall(final boolean usesBatches, final boolean isLong, final boolean mayUseTcp, final long nowNs) {
+        final Step lower;
+        if (step == Step.BATCHES && usesBatches) {
+            lower = Step.SINGLE_DATAGRAMS;
+        } else if (step.compareTo(Step.SHORT_DATAGRAMS) < 0 && isLong) {
+            lower = Step.SHORT_DATAGRAMS;
+        } else {
+            lower = mayUseTcp ? Step.TCP : step;
+        }
+        final boolean isSettled = step == Step.BATCHES || nowNs - changedNs >= SETTLE_NS;
+        if (lower != step && isSettled) {
             holdNs = isTrying && nowNs - changedNs < holdNs ? Math.min(2 * holdNs, LONGEST_HOLD_NS) : FIRST_HOLD_NS;
             change(lower, false, nowNs);
+            return true;
         }
+        return !isSettled;
     }
 
     void onTurn(final long nowNs) {

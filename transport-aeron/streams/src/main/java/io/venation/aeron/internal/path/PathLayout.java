@@ -13,7 +13,7 @@ import org.agrona.MutableDirectBuffer;
  *
  * <pre>
  * probe, reply:  0 round (u32) │ 4 version 0 │ 5 flags │ 6 type │ 8 token (u64) │ 16 MTU of the probe (u16)
- *                │ 18 MTU that the sender uses (u16) │ 20 port (u16) │ 24 IPv6 address │ 40 zeros of a probe ...
+ *                │ 18 MTU that the sender uses (u16) │ 20 port (u16) │ 22 longest data (u16) │ 24 IPv6 address │ 40 zeros of a probe ...
  * piece:         0 number of the datagram (u32) │ 4 version 0 │ 5 index │ 6 type │ 8 length of the datagram (u16) │ 10 bytes ...
  * </pre>
  *
@@ -32,6 +32,7 @@ public final class PathLayout {
     static final int PROBE_MTU_OFFSET = 16;
     static final int USED_MTU_OFFSET = 18;
     static final int PORT_OFFSET = 20;
+    static final int ARRIVED_LENGTH_OFFSET = 22;
     static final int HOST_OFFSET = 24;
     static final int PROBE_LENGTH = 40;
 
@@ -43,6 +44,10 @@ public final class PathLayout {
     static final int IS_SEARCHING = 4;
     /** Flag: the sender is a server. Two servers without keys must not keep each other busy after one forged probe. */
     static final int FROM_SERVER = 8;
+    /** Flag: the reply has the length of the longest datagram of data that has arrived over UDP since the round before. */
+    static final int REPORTS_DATA = 16;
+    /** Flag: the batches of the sender's probes are lost. */
+    static final int LOSES_BATCHES = 32;
 
     static final int NUMBER_OFFSET = 0;
     static final int INDEX_OFFSET = 5;
@@ -84,6 +89,7 @@ public final class PathLayout {
         to.putLong(TOKEN_OFFSET, token, LITTLE_ENDIAN);
         to.putShort(PROBE_MTU_OFFSET, (short) probeMtu, LITTLE_ENDIAN);
         to.putShort(USED_MTU_OFFSET, (short) usedMtu, LITTLE_ENDIAN);
+        to.putShort(ARRIVED_LENGTH_OFFSET, (short) 0);
     }
 
     /** Writes the address of a probe or a reply. An IPv4 address takes the mapped form. */

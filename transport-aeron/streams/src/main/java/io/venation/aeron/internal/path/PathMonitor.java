@@ -44,6 +44,11 @@ final class PathMonitor {
 
         /** Returns the longest packet of data since the last call, or 0. */
         int takeUsedMtu();
+
+        /** Returns whether the data travels over TCP, which can have other reasons than the state of this monitor. */
+        default boolean usesTcp() {
+            return false;
+        }
     }
 
     /** Counts answered witnesses. One counts only if it was sent after the last one had counted. */
@@ -172,7 +177,7 @@ final class PathMonitor {
             repeatCheck();
             silentNs = missCount > TCP_MISSES ? nowNs : silentNs;
         }
-        if (!probesUdp || state == UdpState.BLOCKED || missCount >= TCP_MISSES) {
+        if (!probesUdp || state == UdpState.BLOCKED || missCount >= TCP_MISSES || probes.usesTcp()) {
             probes.sendTcp(round);
         }
         return true;
@@ -263,7 +268,11 @@ final class PathMonitor {
         if (state != UdpState.WORKS) {
             roundTripNs = elapsedNs(answeredRound, nowNs);
         }
-        if (probesUdp && state != UdpState.BLOCKED && !isAnswered && overTcp.prove(answeredRound, round)) {
+        if (probesUdp
+                && state != UdpState.BLOCKED
+                && !isAnswered
+                && missCount >= TCP_MISSES
+                && overTcp.prove(answeredRound, round)) {
             state = UdpState.BLOCKED;
             restart(search.limit()); // UDP may return on another route
         }

@@ -23,9 +23,13 @@ final class PathProbes implements PathMonitor.Probes {
 
     private static final int BATCH_PROBE_LENGTH = 1_000;
     private static final int BATCH_MISS_LIMIT = 4;
+    /** Selects the last three checks in a history. */
+    private static final int RECENT_CHECKS = 0b111;
 
     private final NetworkPath path;
     private final PathLadder ladder = new PathLadder();
+    private final DeliveryWatch delivery = new DeliveryWatch();
+    private final PathWarnings warnings;
     private final PeerRoutes routes;
     private final PathMonitor monitor = new PathMonitor(this);
     private final UnsafeBuffer fields = new UnsafeBuffer(0, 0);
@@ -43,6 +47,15 @@ final class PathProbes implements PathMonitor.Probes {
     /** The batches of probes since the last answered one. At first, one is assumed, so that the path begins with a test. */
     private int batchMissCount = 1;
 
+    // a bit for each check, the newest lowest: whether data has left before it in batches, or in long packets
+    private int batchHistory;
+    private int lengthHistory;
+
+    // the longest datagram of data since the peer's last round, and the one in the replies to that round
+    private int arrivedLength;
+    private int reportedLength;
+    private int reportedRound;
+
     private long sampledNs;
     private int sentSampleCount;
     private int arrivedSampleCount;
@@ -51,6 +64,16 @@ final class PathProbes implements PathMonitor.Probes {
     PathProbes(final NetworkPath path, final PeerRoutes routes) {
         this.path = path;
         this.routes = routes;
+        warnings = new PathWarnings(path);
+    }
+
+    DeliveryWatch delivery() {
+        return delivery;
+    }
+
+    /** Records a datagram or a piece of the peer's streams that has arrived over UDP. */
+    void onData(final int length) {
+        arrivedLength = Math.max(arrivedLength, length);
     }
 
     /** Sends so many further probes that measure loss. Any thread. */
@@ -65,15 +88,18 @@ final class PathProbes implements PathMonitor.Probes {
 
     void onTurn(final long nowNs) {
         monitor.probesUdp(!path.mustUseTcp());
-        followRoute();
+        followRoute(nowNs);
         ladder.onTurn(nowNs);
-        if (path.takeStall() && monitor.isSteady(nowNs)) {
-            ladder.onStall(path.mayUseTcp(), nowNs);
-            report(nowNs);
+        if (path.takeStall()) {
+            onStall(nowNs);
         }
         if (monitor.onTurn(nowNs)) {
-            if (monitor.beginsCheck() && (path.takeBatchUse() || batchMissCount > 0)) {
-                batchMissCount = probeBatch() ? Math.min(batchMissCount, BATCH_MISS_LIMIT + 1) + 1 : 0;
+            delivery.onRound(monitor.round());
+            if (monitor.beginsCheck()) {
+                batchHistory = batchHistory << 1 | (path.takeBatchUse() ? 1 : 0);
+                if ((batchHistory & 1) != 0 || batchMissCount > 0) {
+                    batchMissCount = probeBatch() ? Math.min(batchMissCount, BATCH_MISS_LIMIT + 1) + 1 : 0;
+                }
             }
             report(nowNs);
         }
@@ -86,14 +112,28 @@ final class PathProbes implements PathMonitor.Probes {
         }
     }
 
+    private void onStall(final long nowNs) {
+        if (monitor.isSteady(nowNs) && !path.usesTcp()) {
+            final boolean usesBatches = (batchHistory & RECENT_CHECKS) != 0 && !losesBatches();
+            if (!ladder.onStall(usesBatches, (lengthHistory & RECENT_CHECKS) != 0, path.mayUseTcp(), nowNs)) {
+                warnings.warn(PathWarnings.Fault.LOST_DATA_WITHOUT_TCP);
+            } else if (ladder.step() == PathLadder.Step.SINGLE_DATAGRAMS) {
+                warnings.warn(PathWarnings.Fault.LOST_BATCHES);
+            }
+            delivery.restart(nowNs);
+            report(nowNs);
+        }
+    }
+
     /** Another port of one host is the same path with a new mapping. Another host can have another MTU and another rate. */
-    private void followRoute() {
+    private void followRoute(final long nowNs) {
         final Route route = routes.current();
         if (route != monitored) {
             if (monitored == null
                     || !monitored.address().getAddress().equals(route.address().getAddress())) {
                 monitor.restart(highestMtu(route));
                 ladder.reset();
+                delivery.restart(nowNs);
                 path.onOtherRoute();
             }
             monitored = route;
@@ -143,7 +183,14 @@ final class PathProbes implements PathMonitor.Probes {
 
     @Override
     public int takeUsedMtu() {
-        return monitored == null ? 0 : path.takeSentLength() + path.overhead(monitored);
+        final int mtu = monitored == null ? 0 : path.takeSentLength() + path.overhead(monitored);
+        lengthHistory = lengthHistory << 1 | (mtu > MtuSearch.BASE_MTU ? 1 : 0);
+        return mtu;
+    }
+
+    @Override
+    public boolean usesTcp() {
+        return path.usesTcp();
     }
 
     private ByteBuffer write(
@@ -163,7 +210,12 @@ final class PathProbes implements PathMonitor.Probes {
     private int ownFlags() {
         return (path.isClient() ? 0 : PathLayout.FROM_SERVER)
                 | (path.usesTcp() ? PathLayout.USES_TCP : 0)
-                | (monitor.isSearching() ? PathLayout.IS_SEARCHING : 0);
+                | (isSearching() ? PathLayout.IS_SEARCHING : 0)
+                | (losesBatches() ? PathLayout.LOSES_BATCHES : 0);
+    }
+
+    private boolean isSearching() {
+        return monitor.isSearching() || (monitor.state() == UdpState.WORKS && batchMissCount > 0 && !losesBatches());
     }
 
     private int sendMtu() {
@@ -188,13 +240,15 @@ final class PathProbes implements PathMonitor.Probes {
         final int sample = probe.getByte(PathLayout.FLAGS_OFFSET) & PathLayout.SAMPLE;
         final ByteBuffer reply = write(
                 PathLayout.REPLY_TYPE,
-                sample,
+                isTcp || sample != 0 ? sample : PathLayout.REPORTS_DATA,
                 round,
                 probe.getLong(PathLayout.TOKEN_OFFSET, LITTLE_ENDIAN),
                 PathLayout.unsigned(probe, PathLayout.PROBE_MTU_OFFSET),
                 source);
         if (isTcp || sample != 0) {
             path.tunnel().answer(fields, 0, PathLayout.PROBE_LENGTH);
+        } else {
+            fields.putShort(PathLayout.ARRIVED_LENGTH_OFFSET, (short) reportedLength(round), LITTLE_ENDIAN);
         }
         if (isTcp) {
             if (path.isClient() && !path.mustUseTcp()) { // the server may only lack the address of this end
@@ -217,6 +271,16 @@ final class PathProbes implements PathMonitor.Probes {
         }
     }
 
+    /** All replies to one round report the same length, because any of them can be lost. */
+    private int reportedLength(final int round) {
+        if (round != reportedRound) {
+            reportedRound = round;
+            reportedLength = arrivedLength;
+            arrivedLength = 0;
+        }
+        return reportedLength;
+    }
+
     void onReply(final UnsafeBuffer reply, final boolean isTcp, final long nowNs) {
         if (!isTcp && !routes.onReply(reply.getLong(PathLayout.TOKEN_OFFSET, LITTLE_ENDIAN))) {
             return;
@@ -236,8 +300,12 @@ final class PathProbes implements PathMonitor.Probes {
         } else if (PathLayout.unsigned(reply, PathLayout.PROBE_MTU_OFFSET) == BATCH_MARK) {
             batchMissCount = 0;
         } else {
-            followRoute();
+            followRoute(nowNs);
             monitor.onUdpReply(round, PathLayout.unsigned(reply, PathLayout.PROBE_MTU_OFFSET), nowNs);
+            if ((peerFlags & PathLayout.REPORTS_DATA) != 0
+                    && delivery.onReport(round, PathLayout.unsigned(reply, PathLayout.ARRIVED_LENGTH_OFFSET), nowNs)) {
+                onStall(nowNs);
+            }
         }
         report(nowNs);
     }
@@ -251,13 +319,18 @@ final class PathProbes implements PathMonitor.Probes {
     private void report(final long nowNs) {
         final UdpState udp = ladder.step() == PathLadder.Step.TCP ? UdpState.BLOCKED : monitor.state();
         path.decide(udp, usedMtu(), ladder.step() == PathLadder.Step.BATCHES && !losesBatches());
+        if (path.usesTcp() && !path.mustUseTcp()) {
+            warnings.warn(
+                    monitor.state() == UdpState.WORKS ? PathWarnings.Fault.LOST_DATA : PathWarnings.Fault.BLOCKED);
+        } else if (losesBatches()) {
+            warnings.warn(PathWarnings.Fault.LOST_BATCHES);
+        }
         path.state(new PathState(
                 path.usesTcp() || (peerFlags & PathLayout.USES_TCP) != 0,
                 udp,
                 monitor.isAnswering(path.usesTcp(), nowNs),
-                monitor.isSearching()
-                        || (batchMissCount > 0 && !losesBatches())
-                        || (peerFlags & PathLayout.IS_SEARCHING) != 0,
+                isSearching() || (peerFlags & PathLayout.IS_SEARCHING) != 0,
+                losesBatches() || (peerFlags & PathLayout.LOSES_BATCHES) != 0,
                 sendMtu(),
                 peerMtu,
                 clientAddress,

@@ -100,15 +100,27 @@ public final class PathSocket {
      * Takes a genuine datagram, unless it is for a subscription.
      *
      * @param buffer has the datagram up to its position. After the last piece, it has the whole datagram.
+     * @param sentLength of the longest datagram in the buffer, as the peer has sent it.
      * @return false if the caller must process the buffer.
      */
-    public boolean take(final ByteBuffer buffer, final InetSocketAddress source, final InetAddress reachedAt) {
+    public boolean take(
+            final ByteBuffer buffer,
+            final InetSocketAddress source,
+            final InetAddress reachedAt,
+            final int sentLength) {
         reached = reachedAt;
         extraLength = 0;
-        if (!isShared() || !isOwn(buffer)) {
+        if (!isShared()) {
             return false;
         }
         NetworkPath path = path(source);
+        final boolean isOwn = isOwn(buffer);
+        if (path != null && (!isOwn || PathLayout.type(datagram) == PathLayout.PIECE_TYPE)) {
+            path.probes().onData(sentLength);
+        }
+        if (!isOwn) {
+            return false;
+        }
         if (path == null
                 && acceptsStrangers
                 && PathLayout.type(datagram) == PathLayout.PROBE_TYPE

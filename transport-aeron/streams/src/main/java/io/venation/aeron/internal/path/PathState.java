@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
  * @param udp         for the datagrams of this end.
  * @param isAnswering over the transport of this end.
  * @param isSearching whether the MTU of a direction can still grow.
+ * @param losesBatches whether the batches of probes are lost in a direction.
  * @param sendMtu     0 if unknown.
  * @param receiveMtu  0 if unknown.
  * @param local       address of the client's socket; null if unknown.
@@ -21,6 +22,7 @@ public record PathState(
         UdpState udp,
         boolean isAnswering,
         boolean isSearching,
+        boolean losesBatches,
         int sendMtu,
         int receiveMtu,
         InetSocketAddress local,
@@ -28,7 +30,7 @@ public record PathState(
         long roundTripNs,
         Samples samples) {
     static final PathState FIRST =
-            new PathState(false, UdpState.UNKNOWN, true, true, 0, 0, null, null, 0, new Samples(0, 0, 0));
+            new PathState(false, UdpState.UNKNOWN, true, true, false, 0, 0, null, null, 0, new Samples(0, 0, 0));
 
     /**
      * Counts the probes that measure loss.

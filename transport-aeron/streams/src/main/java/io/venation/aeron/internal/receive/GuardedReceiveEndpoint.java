@@ -197,7 +197,9 @@ final class GuardedReceiveEndpoint extends ReceiveChannelEndpoint {
         input.beginTurn();
         while (true) {
             final InetSocketAddress source = input.read(buffer);
-            if (source != null && paths != null && paths.take(buffer, source, input.local())) {
+            if (source != null
+                    && paths != null
+                    && paths.take(buffer, source, input.local(), input.sentLength(buffer))) {
                 needsBatch |= paths.isWildcard() && ReceiveGuard.isLine(source.getAddress()); // for the local address
                 continue;
             }

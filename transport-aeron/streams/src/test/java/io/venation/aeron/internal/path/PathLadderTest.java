@@ -1,6 +1,8 @@
 package io.venation.aeron.internal.path;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.aeron.internal.path.PathLadder.Step;
 import java.util.concurrent.TimeUnit;
@@ -10,7 +12,7 @@ final class PathLadderTest {
     private final PathLadder ladder = new PathLadder();
 
     private Step stall(final long second, final boolean mayUseTcp) {
-        ladder.onStall(mayUseTcp, TimeUnit.SECONDS.toNanos(second));
+        ladder.onStall(true, true, mayUseTcp, TimeUnit.SECONDS.toNanos(second));
         return ladder.step();
     }
 
@@ -41,5 +43,16 @@ final class PathLadderTest {
         assertEquals(Step.BATCHES, turn(182));
         stall(1_000, true);
         assertEquals(Step.BATCHES, turn(1_060));
+    }
+
+    @Test
+    void shouldSkipTheStepsThatDoNotChangeTheLostData() {
+        assertFalse(ladder.onStall(false, false, false, 0));
+        assertEquals(Step.BATCHES, ladder.step());
+        assertTrue(ladder.onStall(false, true, true, 0));
+        assertEquals(Step.SHORT_DATAGRAMS, ladder.step());
+        ladder.reset();
+        assertTrue(ladder.onStall(false, false, true, 0));
+        assertEquals(Step.TCP, ladder.step());
     }
 }

@@ -54,7 +54,7 @@ final class PathSocketTest {
         final ByteBuffer datagram = ByteBuffer.allocateDirect(length);
         PathLayout.putProbe(new UnsafeBuffer(datagram), PathLayout.PROBE_TYPE, flags, 1, 7, 0, 0);
         final InetSocketAddress source = (InetSocketAddress) from.getLocalAddress();
-        socket.take(datagram.position(length), source, null);
+        socket.take(datagram.position(length), source, null, length);
         return socket.path(source);
     }
 

@@ -61,9 +61,12 @@ public final class PathDoctor {
                                 keys,
                                 SystemNanoClock.INSTANCE,
                                 TcpFallback.NEVER)) { // so that both ends probe UDP
+            final List<Finding> batches = new ArrayList<>();
             findings.addAll(explained.of(PathCheck.run(
                     SessionContext.of(driver.aeron(), Kernels.select(), nodes),
-                    SessionEndpoint.to(address.host(), address.port(), 0).of(address.node()))));
+                    SessionEndpoint.to(address.host(), address.port(), 0).of(address.node()),
+                    () -> batches.add(PathFindings.lostBatches()))));
+            findings.addAll(batches);
         } catch (final SessionException e) {
             findings.add(new Finding("keys", Severity.ERROR, "no secure connection", e.getMessage(), null));
         } catch (final AeronException e) {

@@ -173,6 +173,14 @@ record PathFindings(InetSocketAddress server, String ownId) {
         return Finding.ok("MTU", status.mtu() < ETHERNET_MTU ? evidence + ". Venation adapts its datagrams" : evidence);
     }
 
+    static Finding lostBatches() {
+        return Finding.warning(
+                "batches",
+                "single datagrams arrive, but none that leave in a batch",
+                "Sessions send each datagram on its own, which is slower. Check the network devices of both machines.",
+                "sudo ethtool -K DEVICE tx-udp-segmentation off");
+    }
+
     private static Finding loss(final PathReport report) {
         final double outbound = 1 - (double) report.arrivedCount() / report.sentCount();
         final double inbound = 1 - (double) report.returnedCount() / report.arrivedCount();
