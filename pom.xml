@@ -63,6 +63,8 @@
          A young generation of fixed size avoids page faults, which are slow in a virtual machine. -->
     <test.options>-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000
       -XX:Tier4BackEdgeThreshold=400000 -Xmn128m</test.options>
+    <!-- The same order on each machine. A module reverses it if its longest classes would start last, and leave a core idle. -->
+    <test.order>alphabetical</test.order>
     <!-- see profile linux -->
     <test.pages/>
     <!-- further options of one module -->
@@ -371,8 +373,7 @@
           <configuration>
             <argLine>${test.flags} ${test.options} ${test.pages} ${test.module.options} -ea</argLine>
             <forkCount>${test.processes}</forkCount>
-            <!-- the same order on each machine; in bench, the longest class is then among the first -->
-            <runOrder>alphabetical</runOrder>
+            <runOrder>${test.order}</runOrder>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>

@@ -15,6 +15,7 @@
   <properties>
     <module.name>io.venation.transport.node</module.name>
     <test.module.options>${test.transport.options}</test.module.options>
+    <test.order>reversealphabetical</test.order>
     <test.processes>${test.transport.processes}</test.processes>
     <!-- the Javadoc of io.venation:transport-aeron includes this module -->
     <maven.javadoc.skip>true</maven.javadoc.skip>

@@ -74,7 +74,7 @@ final class TryCommandTest {
 
     /** {@link TryFaultsTest} does the same for hundreds of faults. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldSurviveFaults() throws Exception {
         final CommandRun run = Forked.withInput(new byte[0], "try", "nodes", "--port", "0", "--seconds", "5", "--json");
         assertEquals(0, run.exitCode(), run::toString);

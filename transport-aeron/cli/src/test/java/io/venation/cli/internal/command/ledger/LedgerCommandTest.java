@@ -420,7 +420,7 @@ final class LedgerCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldRecoverMembersThatTrustNobody() throws Exception {
         final List<VenationNode> all = new ArrayList<>();
         for (final String name : List.of("a", "b", "c", "d", "e", "f")) {

@@ -259,7 +259,7 @@ final class NamedLedgerCommandTest {
 
     /** Paris decides, so tokyo must accept the receipts of its members before and after they begin to distrust each other. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldContinueIfALedgerMovesToConsensus() throws Exception {
         final VenationNode a = launch("a");
         final StringBuilder all = new StringBuilder(a.address());
