@@ -28,7 +28,7 @@ final class Lan {
         this.line = line;
         this.folder = folder;
         this.byteCount = byteCount;
-        keys = new SiteKeys(folder);
+        keys = new SiteKeys(folder, false);
     }
 
     EmulatedLine line() {

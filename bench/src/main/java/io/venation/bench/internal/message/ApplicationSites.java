@@ -40,7 +40,7 @@ final class ApplicationSites {
 
     /** Connects the sites with the four commands of a link, which have their default settings. */
     void startLink() throws IOException, InterruptedException {
-        final SiteKeys keys = new SiteKeys(disk);
+        final SiteKeys keys = new SiteKeys(disk, true);
         final String journal = disk.resolve(SiteKeys.STREAM).toString();
         final Path copy = disk.resolve("copy");
         final String stream = "--stream-id=" + PlainApplication.STREAM_ID;

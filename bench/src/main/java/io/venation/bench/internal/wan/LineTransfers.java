@@ -53,7 +53,7 @@ final class LineTransfers {
     LineTransfers(final Path folder, final long byteCount) throws IOException, InterruptedException {
         this.folder = folder.toRealPath();
         this.byteCount = byteCount;
-        siteKeys = new SiteKeys(this.folder);
+        siteKeys = new SiteKeys(this.folder, true);
         emulator = EmulatedLine.compile(folder);
         file = RandomFile.write(folder.resolve("file"), byteCount);
         smallFile = RandomFile.write(folder.resolve("small"), byteCount / 10);

@@ -13,19 +13,24 @@ public final class SiteKeys {
 
     private final Path folder;
 
-    /** Creates the keys in a folder, to which each site may also send files. */
-    public SiteKeys(final Path folder) throws IOException {
+    /**
+     * Creates the keys in a folder, to which each site may also send files.
+     *
+     * @param mayPromote false if a release reads the keys, because it ignores a node with this permission.
+     */
+    public SiteKeys(final Path folder, final boolean mayPromote) throws IOException {
         this.folder = folder;
-        trust(Site.A, Site.B);
-        trust(Site.B, Site.A);
+        final String permissions =
+                "send:" + folder + ",store-read,read:" + STREAM + (mayPromote ? ",promote:" + STREAM : "");
+        trust(Site.A, Site.B, permissions);
+        trust(Site.B, Site.A, permissions);
     }
 
     private KeyDirectory keys(final Site site) {
         return new KeyDirectory(folder.resolve("keys-" + site), new char[0]);
     }
 
-    private void trust(final Site site, final Site other) throws IOException {
-        final String permissions = "send:" + folder + ",store-read,read:" + STREAM + ",promote:" + STREAM;
+    private void trust(final Site site, final Site other, final String permissions) throws IOException {
         final TrustedNode node =
                 new TrustedNode(other.name(), keys(other).key().id(), TrustedNode.parsePermissions(permissions), "");
         keys(site).changeTrusted(nodes -> nodes.with(node));
