@@ -113,6 +113,12 @@
         <artifactId>progressbar</artifactId>
         <version>0.10.2</version>
       </dependency>
+      <!-- compressed messages of links -->
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>1.5.7-17</version>
+      </dependency>
       <!-- JSON output of the commands -->
       <dependency>
         <groupId>com.fasterxml.jackson.jr</groupId>

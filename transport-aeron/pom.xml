@@ -44,6 +44,12 @@
       <artifactId>aeron-cluster</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- only for compressed links: an application that uses them adds it -->
+    <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- only for the command and its store: an application that uses this module does not get them -->
     <dependency>
       <groupId>info.picocli</groupId>

@@ -30,6 +30,10 @@
       <artifactId>dataplane-store</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
+    </dependency>
+    <dependency>
       <groupId>uk.co.real-logic</groupId>
       <artifactId>sbe-tool</artifactId>
       <scope>provided</scope>

@@ -27,7 +27,7 @@
 
   <sbe:message name="SegmentHeader" id="1" blockLength="96" description="start of the first page of each file; zeroes fill the page. Also in the files gap-* (JournalGap)">
     <field name="magic" id="1" type="JournalMagic"/>
-    <field name="version" id="2" type="uint16" description="format of the journal, 1 or 2"/>
+    <field name="version" id="2" type="uint16" description="format of the journal, 1 to 3"/>
     <field name="suite" id="3" type="uint8" description="as in the receipts"/>
     <field name="reserved" id="4" type="uint8" description="0 in format 1. The content in format 2: 0 bytes, 1 messages. In the control file, hasMessages overrides it"/>
     <field name="segmentFrames" id="5" type="uint32" description="frames of a full segment"/>

@@ -630,6 +630,9 @@ public final class FrameJournal implements AutoCloseable {
         }
         final Segment segment = segments.last();
         final int length = (int) Math.min(JournalReader.BATCH_LIMIT, Math.min(count, segment.limit - next));
+        if (content == StreamContent.MESSAGES) {
+            segments.allowBlocks(address, stride, length);
+        }
         segment.append(next, address, stride, length);
         chain.append(address + SealedFrameLayout.RECEIPT_OFFSET, stride, length);
         chain.head(head, 0);

@@ -4,6 +4,7 @@ import io.venation.frame.LatticeFrame;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.GapMarker;
+import io.venation.message.internal.BlockLayout;
 import io.venation.message.internal.MessageLayout;
 import io.venation.message.internal.NoteLayout;
 import io.venation.message.internal.StreamEnd;
@@ -68,7 +69,9 @@ final class GapRefill implements AutoCloseable {
         final boolean hasMessages = control.content() == StreamContent.MESSAGES;
         final StreamEnd last = hasMessages ? lastEnd() : StreamEnd.empty(0);
         final long number = nextFrame == 0
-                ? last.number() + (end - last.sequence()) * MessageLayout.COUNT_LIMIT
+                ? last.number()
+                        + (end - last.sequence())
+                                * (control.hasBlocks() ? BlockLayout.COUNT_LIMIT : MessageLayout.COUNT_LIMIT)
                 : MessageLayout.firstNumber(nextFrame);
         while (journal.next() < end) {
             int length = LatticeFrame.LENGTH;

@@ -115,6 +115,7 @@ public final class JournalControl implements AutoCloseable {
     private final StateKeeper keeper;
     final PeerTable peers;
     private long hiddenFrom = NOT_DAMAGED;
+    private volatile boolean hasBlocks;
 
     /** A first frame of the control file that differs from the state, but that the segments confirm. */
     private volatile long confirmedFirst = -1;
@@ -415,11 +416,45 @@ public final class JournalControl implements AutoCloseable {
         if (!wasPacked && !isPacked()) {
             return SegmentFormat.PADDED_BYTES;
         }
-        return content() == StreamContent.MESSAGES ? SegmentFormat.PACKED_MESSAGES : SegmentFormat.PACKED_BYTES;
+        if (content() == StreamContent.BYTES) {
+            return SegmentFormat.PACKED_BYTES;
+        }
+        return hasBlocks() ? SegmentFormat.PACKED_BLOCKS : SegmentFormat.PACKED_MESSAGES;
+    }
+
+    /**
+     * Returns whether the journal has format 3. It gets that before its first block of compressed messages, and keeps it.
+     *
+     * @return false if earlier releases can read all its messages.
+     */
+    public boolean hasBlocks() {
+        if (!hasBlocks && version() == SegmentFormat.PACKED_BLOCKS.version) { // one changed bit must not raise it
+            try {
+                final byte[] page = memory.asSlice(0, SegmentHeader.PAGE_LENGTH).toArray(ValueLayout.JAVA_BYTE);
+                if (SegmentHeader.decode(directory, ByteBuffer.wrap(page)) != null) {
+                    hasBlocks = true;
+                }
+            } catch (final StoreException _) {
+                return false;
+            }
+        }
+        return hasBlocks;
+    }
+
+    /** Raises the journal to format 3, durably. Caller: its writer. Idempotent. */
+    void allowBlocks(final StoreFiles files) throws IOException {
+        if (!hasBlocks()) {
+            requireInPlace();
+            create(directory, header, SegmentFormat.PACKED_BLOCKS, files).close();
+        }
     }
 
     private boolean isPacked() {
-        return (short) get(SegmentHeaderEncoder.versionEncodingOffset()) == FrameEntry.VERSION;
+        return version() == FrameEntry.VERSION || hasBlocks();
+    }
+
+    private short version() {
+        return (short) get(SegmentHeaderEncoder.versionEncodingOffset());
     }
 
     /**

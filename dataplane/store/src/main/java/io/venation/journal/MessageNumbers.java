@@ -26,15 +26,15 @@ final class MessageNumbers implements AutoCloseable {
 
     /** Returns how many messages start before a frame, or {@link #UNKNOWN}. */
     long startedBefore(final long sequence) throws IOException {
-        return before(sequence, 1);
+        return before(sequence, true);
     }
 
     /** Returns how many messages end before a frame, or {@link #UNKNOWN}. */
     long endedBefore(final long sequence) throws IOException {
-        return before(sequence, 0);
+        return before(sequence, false);
     }
 
-    private long before(final long first, final int unfinishedCount) throws IOException {
+    private long before(final long first, final boolean countsUnfinished) throws IOException {
         if (control.content() == StreamContent.BYTES) {
             return first;
         }
@@ -47,8 +47,13 @@ final class MessageNumbers implements AutoCloseable {
             final long frame = reader.address() + SealedFrameLayout.FRAME_OFFSET;
             if (verifier.verify(reader.address(), SealedFrameLayout.LENGTH, 1, sequence, true) == 1
                     && MessageLayout.isValid(frame)) {
-                return MessageLayout.firstNumber(frame)
-                        + (MessageLayout.earlierFrames(frame) > 0 ? unfinishedCount : 0);
+                if (!countsUnfinished || MessageLayout.earlierFrames(frame) == 0) {
+                    return MessageLayout.firstNumber(frame);
+                }
+                if (!MessageLayout.isBlock(frame)
+                        || MessageLayout.count(frame) > 0) { // only its last frame has the count
+                    return Math.max(MessageLayout.firstNumber(frame) + 1, MessageLayout.firstWholeNumber(frame));
+                }
             }
             sequence++;
         }

@@ -1,7 +1,9 @@
 package io.venation.journal;
 
+import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
+import io.venation.message.internal.MessageLayout;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
@@ -44,6 +46,8 @@ final class OpenSegments implements AutoCloseable {
     private Segment published;
 
     private Segment last;
+    /** The last segment that is known to have format 3, or null. */
+    private Segment withBlocks;
     /** Whether the last force has failed. The system may then have dropped the written pages. */
     private volatile boolean hasFailed;
 
@@ -87,6 +91,23 @@ final class OpenSegments implements AutoCloseable {
         }
         last = Segment.createPending(directory, control, header);
         pending.add(new Pending(last, header));
+    }
+
+    /**
+     * Raises the journal and its last segment to format 3, if one of these frames is part of a block. The frames themselves decide, so each
+     * site does that, whichever way they arrive. Only the appending thread.
+     */
+    void allowBlocks(final long address, final long stride, final int count) throws IOException {
+        for (int i = 0; i < count && last != withBlocks; i++) {
+            if (MessageLayout.isBlock(address + i * stride + SealedFrameLayout.FRAME_OFFSET)) {
+                control.allowBlocks(files);
+                final SegmentHeader header = last.header();
+                if (header != null) { // the next force includes it
+                    last.writeHeader(header, SegmentFormat.PACKED_BLOCKS);
+                }
+                withBlocks = last;
+            }
+        }
     }
 
     /** A failed disk gets no further segment, so that the appending thread learns of the failure. */

@@ -11,11 +11,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Lists the valid pairs of version and content in a header page. All segments of a journal have the same one. */
+/** Lists the valid pairs of version and content in a header page. All segments of a journal have the same one, except that older ones can lack blocks. */
 enum SegmentFormat {
     PADDED_BYTES(1, StreamContent.BYTES),
     PACKED_BYTES(FrameEntry.VERSION, StreamContent.BYTES),
-    PACKED_MESSAGES(FrameEntry.VERSION, StreamContent.MESSAGES);
+    PACKED_MESSAGES(FrameEntry.VERSION, StreamContent.MESSAGES),
+    /** Has the layout of version 2. Releases that would step over blocks refuse it. */
+    PACKED_BLOCKS(3, StreamContent.MESSAGES);
 
     final int version;
     final StreamContent content;
@@ -45,9 +47,9 @@ enum SegmentFormat {
         }
         throw new StoreException(
                 path,
-                decoder.version() == FrameEntry.VERSION
+                decoder.version() == FrameEntry.VERSION || decoder.version() == PACKED_BLOCKS.version
                         ? "has the unknown content " + decoder.reserved() + ". Use a later release"
-                        : "has version " + decoder.version() + ". This program reads only versions 1 and 2");
+                        : "has version " + decoder.version() + ". This program reads only versions 1 to 3");
     }
 
     /** Returns the format of a file, or null if its header is damaged. */

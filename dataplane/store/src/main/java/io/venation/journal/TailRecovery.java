@@ -70,6 +70,7 @@ final class TailRecovery {
         return (format == null
                         ? !state.hasMessages || control.content() == StreamContent.MESSAGES
                         : format.content == control.content())
+                && (format != SegmentFormat.PACKED_BLOCKS || control.hasBlocks())
                 && !hidesFrames()
                 && ((!state.isCopy && end.equals(state.end)) || !lacksLastFrame());
     }
@@ -228,7 +229,7 @@ final class TailRecovery {
             restoreContentFromState();
             return;
         }
-        if (format.version != control.format().version) {
+        if ((format == SegmentFormat.PADDED_BYTES) != (control.format() == SegmentFormat.PADDED_BYTES)) {
             throw new StoreException(
                     segment,
                     "has format " + format.version
@@ -236,6 +237,9 @@ final class TailRecovery {
                             + directory);
         }
         control.content(format.content);
+        if (format == SegmentFormat.PACKED_BLOCKS) {
+            control.allowBlocks(files);
+        }
     }
 
     private void restoreContentFromState() {

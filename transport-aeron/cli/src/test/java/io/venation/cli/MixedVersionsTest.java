@@ -297,6 +297,34 @@ final class MixedVersionsTest {
         assertEquals("one\ntwo\nthree\n", output(Version.CURRENT, "link read ./b/orders"));
     }
 
+    @Test
+    void shouldRefuseACompressedLinkToReleasedPrograms() throws Exception {
+        assumeMessages();
+        final String compress = "link write ./orders --lines --compress zstd";
+        final String source = "link source ./orders --keys ./server";
+        output(Version.RELEASED, "link write ./orders --lines", "one\n");
+        final Forked releasedSource = listen(Version.RELEASED, source, address);
+        final Forked sink = start(Version.RELEASED, "link sink " + address + " ./copy --keys ./client --page 0");
+        output(Version.RELEASED, "link write ./orders --lines --acknowledge replicated=1", "two\n");
+        final CommandRun early = CommandRun.withInput(new byte[0], folder.words(compress));
+        assertTrue(early.err().contains("Update all sites first"), early::toString);
+        end(releasedSource);
+
+        listen(Version.CURRENT, source, address);
+        output(Version.CURRENT, "link write ./orders --lines --acknowledge replicated=1", "three\n");
+        output(Version.CURRENT, compress, LONG);
+
+        sink.waitFor(() -> sink.err().contains("cannot copy the compressed messages"));
+        assertEquals("one\ntwo\nthree\n", output(Version.RELEASED, "link read ./copy"));
+        final CommandRun refused = start(Version.RELEASED, "link read ./orders").outcome();
+        assertTrue(refused.exitCode() == 1 && refused.err().contains("has version 3"), refused::toString);
+        end(sink);
+        start(Version.CURRENT, "link sink " + address + " ./copy --keys ./client --page 0");
+        output(Version.CURRENT, "link write ./orders --lines --acknowledge replicated=1", "five\n");
+        assertEquals("one\ntwo\nthree\n" + LONG + "five\n", output(Version.CURRENT, "link read ./copy"));
+        assertTrue(start(Version.RELEASED, "link read ./copy").outcome().err().contains("has version 3"));
+    }
+
     private void assumeMessages() {
         assumeFalse(release.equals(FIRST_RELEASE), "this release has no messages");
     }

@@ -5,6 +5,7 @@ import io.venation.hashing.Kernels;
 import io.venation.internal.CallGate;
 import io.venation.journal.JournalControl;
 import io.venation.journal.StreamContent;
+import io.venation.link.internal.ZstdCodec;
 import io.venation.link.internal.read.FrameCursor;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.read.NoteSearch;
@@ -13,6 +14,7 @@ import io.venation.message.MessageHandler;
 import io.venation.message.MessageHeader;
 import io.venation.message.MessageLimits;
 import io.venation.message.MessageLoss;
+import io.venation.message.internal.BlockReader;
 import io.venation.message.internal.Delivery;
 import io.venation.message.internal.MessageDecoder;
 import io.venation.message.internal.MessageLayout;
@@ -67,11 +69,13 @@ public final class LinkMessageReader implements AutoCloseable {
     private LinkMessageReader(final Path directory, final MessageLimits limits) throws IOException {
         this.directory = directory;
         final ReassemblyPool pool = new ReassemblyPool(Objects.requireNonNull(limits, "limits"));
-        decoder = new MessageDecoder(0, pool, delivery);
+        final BlockReader blocks = new BlockReader(new ZstdCodec(), limits.maxLength());
+        decoder = new MessageDecoder(0, pool, delivery, blocks);
         frames = new FrameCursor(directory, StreamContent.MESSAGES, kernels);
         gate = new CallGate(() -> {
             frames.close();
             pool.close();
+            blocks.close();
         });
     }
 
@@ -128,7 +132,7 @@ public final class LinkMessageReader implements AutoCloseable {
      * @return the number of messages, 0 if there are no new ones, {@link #NOT_KEPT}, {@link #DAMAGED} or {@link #TOO_LONG}.
      * @throws StoreException if a rewind has removed messages before {@link #next()}, or the frames contradict their receipt chain or
      *                        the format of messages.
-     * @throws IOException    if the disk fails.
+     * @throws IOException    if the disk fails, or Zstandard does not load.
      */
     public int poll(final MessageHandler handler, final int limit) throws IOException {
         requireIdle();
@@ -171,8 +175,14 @@ public final class LinkMessageReader implements AutoCloseable {
             return available;
         }
         final long frame = frames.payloadAddress();
-        if (!isInFrame && !decoder.hasPartial() && firstWholeNumber(frame) > next() && MessageLayout.isValid(frame)) {
+        if (!isInFrame
+                && !decoder.hasPartial()
+                && MessageLayout.firstWholeNumber(frame) > next()
+                && MessageLayout.isValid(frame)) {
             return NOT_KEPT;
+        }
+        if (MessageLayout.isBlock(frame) && MessageLayout.level(frame) > 0) {
+            ZstdCodec.load();
         }
         if (NoteLayout.isNote(frame, frames.receiptAddress()) && MessageLayout.firstNumber(frame) == next()) {
             report(NoteSearch.decode(frame));
@@ -189,12 +199,6 @@ public final class LinkMessageReader implements AutoCloseable {
         return 1;
     }
 
-    /** Returns the lowest number that a reader can deliver if it starts at this frame. */
-    private static long firstWholeNumber(final long frame) {
-        final boolean endsEarlierMessage = MessageLayout.earlierFrames(frame) > 0 && MessageLayout.count(frame) > 0;
-        return MessageLayout.firstNumber(frame) + (endsEarlierMessage ? 1 : 0);
-    }
-
     private int fetch() throws IOException {
         while (true) {
             final int available = frames.fetch();
@@ -205,7 +209,7 @@ public final class LinkMessageReader implements AutoCloseable {
             } else if (isInsideMessage(frames.payloadAddress())) {
                 frames.advance();
             } else {
-                restart(Math.max(next(), firstWholeNumber(frames.payloadAddress())));
+                restart(Math.max(next(), MessageLayout.firstWholeNumber(frames.payloadAddress())));
                 return available;
             }
         }
@@ -231,11 +235,22 @@ public final class LinkMessageReader implements AutoCloseable {
         final MessageLoss cause = loss;
         loss = null;
         restart(lostNumber);
+        if (cause != MessageLoss.MISSING_FRAMES) {
+            returnToBlock();
+        }
         return switch (cause) {
             case TOO_LONG -> TOO_LONG;
             case MISSING_FRAMES -> NOT_KEPT;
             default -> throw invalidFrame();
         };
+    }
+
+    /** Each message of a block needs all its frames. */
+    private void returnToBlock() {
+        final long frame = frames.payloadAddress();
+        if (MessageLayout.isBlock(frame) && MessageLayout.isValid(frame)) {
+            frames.moveTo(Math.max(0, frames.next() - MessageLayout.earlierFrames(frame)));
+        }
     }
 
     private StoreException invalidFrame() {
@@ -386,6 +401,17 @@ public final class LinkMessageReader implements AutoCloseable {
     public long end() throws IOException {
         try (MessageSearch search = search()) {
             return search.endBefore(frames.limit()).number();
+        }
+    }
+
+    /**
+     * Returns the compression with which the next writer continues the stream.
+     *
+     * @throws IOException if the disk fails.
+     */
+    public Compression compression() throws IOException {
+        try (MessageSearch search = search()) {
+            return new Compression(Math.clamp(search.lastLevel(), 0, Compression.LEVEL_LIMIT));
         }
     }
 

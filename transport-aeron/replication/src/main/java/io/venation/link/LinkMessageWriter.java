@@ -66,7 +66,8 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
             final Path directory,
             final Acknowledgement acknowledgement,
             final Retention retention,
-            final MessageLimits limits)
+            final MessageLimits limits,
+            final Compression compression)
             throws IOException {
         maxLength = limits.maxLength();
         writingThread = new SendingThread("venation-link-write", this::onError);
@@ -75,6 +76,7 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
                 directory,
                 acknowledgement,
                 retention,
+                compression,
                 new MessageSender.Options(
                         maxLength, QUEUE_LENGTH, false, SystemNanoClock.INSTANCE, SystemEpochClock.INSTANCE),
                 writingThread,
@@ -99,7 +101,7 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
     }
 
     /**
-     * Opens a journal, and creates it if the directory is new or empty.
+     * Opens a journal, and creates it if the directory is new or empty. The writer keeps the {@link Compression} of the stream.
      *
      * @param directory       of the journal.
      * @param acknowledgement what an acknowledged message survives.
@@ -116,7 +118,36 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
             final MessageLimits limits)
             throws IOException {
         Objects.requireNonNull(retention, "retention");
-        return new LinkMessageWriter(directory, acknowledgement, retention, limits);
+        return new LinkMessageWriter(directory, acknowledgement, retention, limits, null);
+    }
+
+    /**
+     * Opens a journal as above, and sets the compression of the stream. The stream remembers it at all sites. From its first compression on,
+     * release a1c51b39 can neither read nor copy it.
+     *
+     * @param directory       of the journal.
+     * @param acknowledgement what an acknowledged message survives.
+     * @param retention       what to keep.
+     * @param limits          the longest message, before the compression.
+     * @param compression     of the next messages. The earlier ones stay as they are.
+     * @return the writer.
+     * @throws IOException as above, or if Zstandard does not load.
+     */
+    public static LinkMessageWriter open(
+            final Path directory,
+            final Acknowledgement acknowledgement,
+            final Retention retention,
+            final MessageLimits limits,
+            final Compression compression)
+            throws IOException {
+        Objects.requireNonNull(retention, "retention");
+        return new LinkMessageWriter(
+                directory, acknowledgement, retention, limits, Objects.requireNonNull(compression, "compression"));
+    }
+
+    /** Returns the compression of this writer's messages. */
+    public Compression compression() {
+        return writer.compression;
     }
 
     /**

@@ -6,17 +6,22 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.StreamContent;
+import io.venation.link.internal.ZstdCodec;
 import io.venation.link.internal.proof.SignedHead;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.message.MessageLimits;
+import io.venation.message.MessageLoss;
+import io.venation.message.internal.BlockReader;
 import io.venation.message.internal.Delivery;
 import io.venation.message.internal.MessageDecoder;
+import io.venation.message.internal.MessageLayout;
 import io.venation.message.internal.ReassemblyPool;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptChain;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.store.StoreException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
@@ -26,7 +31,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Proves that nodes had a message on disk. Anyone can check it offline. The encoded proof contains a {@link FrameProof} for each frame
- * of the message, so it also shows the other messages of these frames.
+ * of the message, or of its compressed block. So it also shows the other messages of these frames.
  *
  * @param streamId identifies the stream.
  * @param number   of the message.
@@ -129,12 +134,16 @@ public record MessageProof(UUID streamId, long number, long timeMs, ByteBuffer d
         FrameProof.require(input.getShort() == VERSION, "the proof has an unknown version");
         final Check check = new Check(input.getLong(), Digest.read(bytes, CHAIN_HEAD_OFFSET), bytes.length, kernels);
         input.position(HEADER_LENGTH);
-        while (check.proven == null) {
-            final int length = input.remaining() < Integer.BYTES ? -1 : input.getInt();
-            FrameProof.require(length >= 0 && length <= input.remaining(), "the proof is cut off or damaged");
-            final byte[] frame = new byte[length];
-            input.get(frame);
-            check.add(FrameProof.open(frame, kernels));
+        try {
+            while (check.proven == null) {
+                final int length = input.remaining() < Integer.BYTES ? -1 : input.getInt();
+                FrameProof.require(length >= 0 && length <= input.remaining(), "the proof is cut off or damaged");
+                final byte[] frame = new byte[length];
+                input.get(frame);
+                check.add(FrameProof.open(frame, kernels));
+            }
+        } finally {
+            check.blocks.close();
         }
         FrameProof.require(
                 !input.hasRemaining() && (check.spansSegments || check.chainHead.equals(SegmentHeader.NO_HEAD)),
@@ -145,9 +154,13 @@ public record MessageProof(UUID streamId, long number, long timeMs, ByteBuffer d
     /** Joins proven frames until the message is complete. */
     private static final class Check {
         private final UnsafeBuffer sealed = new UnsafeBuffer(ByteBuffer.allocateDirect(SealedFrameLayout.LENGTH));
-        private final Delivery delivery = new Delivery((_, _) -> {
-            throw new IllegalArgumentException("its frames do not contain the whole message");
+        private final Delivery delivery = new Delivery((_, loss) -> {
+            throw new IllegalArgumentException(
+                    loss == MessageLoss.TOO_LONG
+                            ? "its message is longer than the proof allows"
+                            : "its frames do not contain the whole message");
         });
+        private final BlockReader blocks = new BlockReader(new ZstdCodec(), LENGTH_LIMIT);
         private final long number;
         private final Digest chainHead;
         private final ReceiptChain chain;
@@ -161,7 +174,7 @@ public record MessageProof(UUID streamId, long number, long timeMs, ByteBuffer d
             this.number = number;
             this.chainHead = chainHead;
             chain = new ReceiptChain(kernels);
-            decoder = new MessageDecoder(0, new ReassemblyPool(MessageLimits.of(maxLength)), delivery);
+            decoder = new MessageDecoder(0, new ReassemblyPool(MessageLimits.of(maxLength)), delivery, blocks);
             decoder.restart(number);
         }
 
@@ -190,11 +203,22 @@ public record MessageProof(UUID streamId, long number, long timeMs, ByteBuffer d
                                 nodes);
                     },
                     1);
+            if (MessageLayout.isBlock(frame)) {
+                loadCodec();
+            }
             decoder.decode(frame, receipt);
             delivery.end();
             FrameProof.require(
                     proven == null ? decoder.hasPartial() : proven.number() == number,
                     "its frames do not contain message " + number);
+        }
+
+        private static void loadCodec() {
+            try {
+                ZstdCodec.load();
+            } catch (final IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
 
         /** After a failback, a node can have signed two histories. A proof must not join their frames. */

@@ -6,20 +6,26 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
+import io.venation.internal.DirectMemory;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.StreamContent;
 import io.venation.journal.TakeOver;
 import io.venation.journal.internal.FrameLocation;
+import io.venation.link.internal.ZstdCodec;
+import io.venation.message.internal.BlockWriter;
 import io.venation.message.internal.MessageEncoder;
 import io.venation.message.internal.StreamEnd;
 import io.venation.receipt.Suite;
 import io.venation.seal.FrameSealer;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -35,6 +41,8 @@ final class MessageJournal implements AutoCloseable {
     private final FrameJournal journal;
     private StreamEnd end = StreamEnd.empty(0);
     private long timeMs;
+    /** The level of the next batches, which are then blocks; -1 for none. */
+    int level = -1;
 
     MessageJournal(final Path directory, final boolean isCopy) throws IOException {
         journal = FrameJournal.create(
@@ -49,6 +57,7 @@ final class MessageJournal implements AutoCloseable {
     static UnsafeBuffer message(final long number, final int length) {
         final byte[] bytes = new byte[length];
         new SplittableRandom(number * 1_000_003 + length).nextBytes(bytes);
+        Arrays.fill(bytes, length - length / 4, length, (byte) number); // lets compression gain a quarter
         return new UnsafeBuffer(bytes);
     }
 
@@ -95,7 +104,11 @@ final class MessageJournal implements AutoCloseable {
 
     /** Writes the first frames of a batch, as a writer does that is killed afterwards. */
     void append(final int frameLimit, final int... lengths) {
-        final MessageEncoder encoder = new MessageEncoder(new FrameSealer(kernels, journal.suite(), true), end);
+        final MessageEncoder encoder = new MessageEncoder(
+                new FrameSealer(kernels, journal.suite(), true),
+                end,
+                Long.MAX_VALUE,
+                level < 0 ? null : new BlockWriter(new ZstdCodec(), level));
         for (int i = 0; i < lengths.length; i++) {
             assertTrue(encoder.add(message(end.number() + i, lengths[i]), 0, lengths[i], end.number() + i));
         }
@@ -103,6 +116,30 @@ final class MessageJournal implements AutoCloseable {
         final int count = Math.min(frameLimit, encoder.seal(timeMs));
         assertEquals(end.sequence() + count, journal.append(encoder.address(0), SealedFrameLayout.STRIDE, count));
         end = StreamEnd.after(encoder.address(count - 1) + SealedFrameLayout.FRAME_OFFSET, journal.next() - 1);
+    }
+
+    /** Writes a durable block of one frame from its bytes, with the length of its entries. */
+    void block(final int count, final int codec, final int length, final byte[] body) throws IOException {
+        final UnsafeBuffer sealed = DirectMemory.allocate(SealedFrameLayout.STRIDE);
+        final ByteBuffer payload = ByteBuffer.allocate(45 + body.length).order(ByteOrder.LITTLE_ENDIAN);
+        payload.put(new byte[] {'V', 'M', 2, 1})
+                .putShort((short) payload.capacity())
+                .putShort((short) count);
+        payload.putLong(end.number())
+                .putLong(timeMs)
+                .putLong(-1)
+                .putInt(5 + body.length)
+                .putInt(0);
+        sealed.putBytes(
+                SealedFrameLayout.FRAME_OFFSET,
+                payload.put((byte) codec).putInt(length).put(body).array());
+        new FrameSealer(kernels, journal.suite(), true)
+                .seal(sealed.addressOffset(), SealedFrameLayout.STRIDE, 1, end.sequence(), new int[] {payload.capacity()
+                });
+        journal.append(sealed.addressOffset(), SealedFrameLayout.STRIDE, 1);
+        journal.force();
+        end = StreamEnd.after(sealed.addressOffset() + SealedFrameLayout.FRAME_OFFSET, journal.next() - 1);
+        DirectMemory.free(sealed);
     }
 
     void force() throws IOException {

@@ -10,6 +10,7 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
 import io.venation.link.internal.proof.HeadSigner;
+import io.venation.message.MessageLimits;
 import io.venation.receipt.Suite;
 import io.venation.security.KeyDirectory;
 import io.venation.store.StoreException;
@@ -36,10 +37,12 @@ final class MessageProofTest {
     private Path folder;
 
     private String keys = "keys";
+    private Compression compression = Compression.NONE;
 
     private static byte[] data(final long seed, final int length) {
         final byte[] bytes = new byte[length];
         new Random(seed).nextBytes(bytes);
+        Arrays.fill(bytes, 0, length / 2, (byte) seed);
         return bytes;
     }
 
@@ -53,7 +56,8 @@ final class MessageProofTest {
                         () -> 1,
                         false)
                 .close();
-        try (LinkMessageWriter writer = LinkMessageWriter.open(journal, new Acknowledgement.Durable(), Retention.ALL)) {
+        try (LinkMessageWriter writer = LinkMessageWriter.open(
+                journal, new Acknowledgement.Durable(), Retention.ALL, MessageLimits.ofProperties(), compression)) {
             for (final int length : lengths) {
                 assertTrue(writer.offer(new UnsafeBuffer(data(seed, length)), 0, length) > 0);
             }
@@ -81,8 +85,10 @@ final class MessageProofTest {
                 .getMessage();
     }
 
-    @Test
-    void shouldProveMessagesWithinAndAcrossFramesAndSegments() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldProveMessagesWithinAndAcrossFramesAndSegments(final int level) throws Exception {
+        compression = new Compression(level);
         final int[] lengths = {5, 0, 13_000, 7, 120_000, 9};
         final Path journal = history(1, lengths);
         for (int i = 0; i < lengths.length; i++) {

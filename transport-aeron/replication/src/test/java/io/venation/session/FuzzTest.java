@@ -119,7 +119,7 @@ public final class FuzzTest {
 
     @Test
     void shouldDeliverTheGenuineMessagesOfTheCorpus() throws IOException {
-        for (final String name : List.of("short", "long")) {
+        for (final String name : List.of("short", "long", "stored-block", "compressed-block")) {
             assertEquals(
                     2,
                     new HostileMessages()

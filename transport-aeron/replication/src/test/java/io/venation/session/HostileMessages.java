@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.SealedFrameLayout;
+import io.venation.link.internal.ZstdCodec;
 import io.venation.message.MessageLimits;
+import io.venation.message.internal.BlockReader;
 import io.venation.message.internal.Delivery;
 import io.venation.message.internal.MessageDecoder;
 import io.venation.message.internal.ReassemblyPool;
@@ -18,8 +20,11 @@ final class HostileMessages {
 
     private final UnsafeBuffer sealed = new UnsafeBuffer(ByteBuffer.allocateDirect(SealedFrameLayout.LENGTH));
     private final Delivery delivery = new Delivery((_, _) -> {});
-    private final MessageDecoder decoder =
-            new MessageDecoder(0, new ReassemblyPool(new MessageLimits(MAX_LENGTH, MAX_LENGTH)), delivery);
+    private final MessageDecoder decoder = new MessageDecoder(
+            0,
+            new ReassemblyPool(new MessageLimits(MAX_LENGTH, MAX_LENGTH)),
+            delivery,
+            new BlockReader(new ZstdCodec(), MAX_LENGTH));
     private long lastNumber;
 
     /** Returns the number of delivered messages. */

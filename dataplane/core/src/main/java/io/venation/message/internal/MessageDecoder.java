@@ -11,12 +11,15 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Unpacks the verified frames of one publisher. It can start at any frame, and then skips the rest of a long message. It delivers
  * nothing of a frame that violates the {@link MessageLayout}.
  *
- * <p>One thread. Allocates nothing except through its pool.
+ * <p>One thread. Allocates nothing except through its pool and its reader of blocks.
  */
 public final class MessageDecoder implements MessageHeader {
     private final int sessionId;
     private final ReassemblyPool pool;
     private final Delivery delivery;
+    /** Null if blocks are invalid in this stream. */
+    private final BlockReader blocks;
+
     private final UnsafeBuffer frame = new UnsafeBuffer(0, 0);
     private final ReceiptFlyweight receipt = new ReceiptFlyweight();
     /** Offset of the next whole message in the frame; 0 between frames. */
@@ -30,12 +33,23 @@ public final class MessageDecoder implements MessageHeader {
     /** The long message that is being joined, or null. */
     private UnsafeBuffer joined;
 
+    /** Whether the last frame belongs to a block whose start the decoder has seen, and whose messages are not all delivered. */
+    private boolean isInBlock;
+
     private int joinedLength;
     private int messageLength;
     private long nextSequence;
+    private boolean wasBlock;
 
     /** Creates a decoder. All decoders of a receiver share the pool and the delivery. */
     public MessageDecoder(final int sessionId, final ReassemblyPool pool, final Delivery delivery) {
+        this(sessionId, pool, delivery, null);
+    }
+
+    /** Creates a decoder that also accepts blocks, unless their reader is null. */
+    public MessageDecoder(
+            final int sessionId, final ReassemblyPool pool, final Delivery delivery, final BlockReader blocks) {
+        this.blocks = blocks;
         this.sessionId = sessionId;
         this.pool = pool;
         this.delivery = delivery;
@@ -55,7 +69,7 @@ public final class MessageDecoder implements MessageHeader {
         frame.wrap(address, LatticeFrame.LENGTH);
         receipt.wrap(receiptAddress);
         if (cursor == 0) {
-            if (!MessageLayout.isValid(address)) {
+            if (!MessageLayout.isValid(address) || (blocks == null && MessageLayout.isBlock(address))) {
                 lose(MessageLoss.NOT_MESSAGES);
                 return true;
             }
@@ -66,6 +80,9 @@ public final class MessageDecoder implements MessageHeader {
             if (!beginFrame(address)) {
                 return false;
             }
+        }
+        if (MessageLayout.isBlock(address)) {
+            return deliverBlock(address);
         }
         if (joined != null && joinedLength == messageLength) {
             if (!delivery.isOpen() || !delivery.accept(joined, 0, messageLength, this)) {
@@ -101,6 +118,52 @@ public final class MessageDecoder implements MessageHeader {
         return true;
     }
 
+    private boolean deliverBlock(final long address) {
+        final Delivery delivery = this.delivery;
+        final BlockReader blocks = this.blocks;
+        final long end = MessageLayout.nextNumber(address);
+        for (; number < end; number++) {
+            if (!delivery.isOpen()) {
+                return false;
+            }
+            if (number >= firstWanted) {
+                if (blocks.length() > blocks.maxLength()) {
+                    delivery.lose(sessionId, MessageLoss.TOO_LONG);
+                } else if (!delivery.accept(blocks.buffer(), blocks.offset(), blocks.length(), this)) {
+                    return false;
+                }
+            }
+            blocks.next();
+        }
+        isInBlock &= joinedLength < messageLength;
+        cursor = 0;
+        return true;
+    }
+
+    /** After the last fragment, either the block is open, or {@link #number} has passed it. */
+    private void takeBlockFragment(final long address, final boolean isContinuation) {
+        if (!isContinuation) {
+            isInBlock = true;
+            if (!blocks.begin(messageLength) && number >= firstWanted) {
+                isInBlock = false;
+                delivery.lose(sessionId, MessageLoss.TOO_LONG);
+            }
+        }
+        final int offset = passFragment(address);
+        if (isInBlock) {
+            blocks.add(offset, frame, MessageLayout.FRAGMENT_OFFSET, joinedLength - offset);
+        }
+        final long end = MessageLayout.nextNumber(address);
+        if (end > number && isInBlock && end > firstWanted) {
+            final MessageLoss loss = blocks.open(MessageLayout.count(address));
+            if (loss == null) {
+                return;
+            }
+            delivery.lose(sessionId, loss);
+        }
+        number = end;
+    }
+
     /** Takes the fragment of a frame, if it has one. Returns false if the pool has no memory. */
     private boolean beginFrame(final long address) {
         final boolean isContinuation = MessageLayout.earlierFrames(address) > 0;
@@ -119,6 +182,10 @@ public final class MessageDecoder implements MessageHeader {
             return true;
         }
         messageLength = MessageLayout.messageLength(address);
+        if (MessageLayout.isBlock(address)) {
+            takeBlockFragment(address, isContinuation);
+            return true;
+        }
         if (!isContinuation && number >= firstWanted) {
             if (messageLength > pool.maxLength()) {
                 delivery.lose(sessionId, MessageLoss.TOO_LONG);
@@ -136,21 +203,29 @@ public final class MessageDecoder implements MessageHeader {
     /** The sequence tells an aborted message from its successor, which has the same number and can have the same length. */
     private boolean isNextFragment(final long address) {
         return receipt.sequence() == nextSequence
+                && MessageLayout.isBlock(address) == wasBlock
                 && MessageLayout.messageLength(address) == messageLength
                 && MessageLayout.messageOffset(address) == joinedLength;
     }
 
     private void takeFragment(final long address) {
+        final int offset = passFragment(address);
+        if (joined != null) {
+            joined.putBytes(offset, frame, MessageLayout.FRAGMENT_OFFSET, joinedLength - offset);
+        } else if (joinedLength == messageLength) {
+            number++;
+        }
+    }
+
+    /** Moves to the end of a fragment, and returns its offset in the message or block. */
+    private int passFragment(final long address) {
         final int offset = MessageLayout.messageOffset(address);
         final int length = MessageLayout.fragmentLength(address);
         joinedLength = offset + length;
         nextSequence = receipt.sequence() + 1;
+        wasBlock = MessageLayout.isBlock(address);
         cursor = MessageLayout.FRAGMENT_OFFSET + length;
-        if (joined != null) {
-            joined.putBytes(offset, frame, MessageLayout.FRAGMENT_OFFSET, length);
-        } else if (joinedLength == messageLength) {
-            number++;
-        }
+        return offset;
     }
 
     /** Reports a loss between two frames, and drops an unfinished message. The gap that follows is not reported again. */
@@ -169,12 +244,13 @@ public final class MessageDecoder implements MessageHeader {
         firstWanted = firstNumber;
     }
 
-    /** Returns whether the decoder holds the start of a message and waits for the rest. */
+    /** Returns whether the decoder holds the start of a message or a block, and waits for the rest. */
     public boolean hasPartial() {
-        return joined != null && joinedLength < messageLength;
+        return (joined != null || isInBlock) && joinedLength < messageLength;
     }
 
     private void release() {
+        isInBlock = false;
         if (joined != null) {
             pool.giveBack(joined);
             joined = null;

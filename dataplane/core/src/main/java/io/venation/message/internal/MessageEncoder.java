@@ -12,37 +12,52 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Packs messages into a batch of frames, and seals it: {@link #add} messages, {@link #seal}, use the frames, and repeat.
  *
- * <p>One thread at a time. Allocates nothing after construction.
+ * <p>One thread at a time. Allocates nothing after construction, except through its {@link BlockWriter}.
  */
 public final class MessageEncoder {
     /** The largest number of frames in a batch. They fill all lanes of a kernel. */
     public static final int BATCH_LIMIT = 16;
 
+    /** Takes the place of a position, and requests a frame that only records the level of compression. */
+    static final long LEVEL_AS_POSITION = -3;
+
+    /** The most frames of a block that is not long. */
+    private static final int BLOCK_FRAMES = Math.ceilDiv(BlockLayout.FULL_LENGTH, MessageLayout.FRAGMENT_LIMIT);
+
     private final UnsafeBuffer frames = DirectMemory.allocate(BATCH_LIMIT * SealedFrameLayout.STRIDE);
     private final int[] payloadLengths = new int[BATCH_LIMIT];
     private final FrameSealer sealer;
     private final long segmentFrames;
+    /** Null if the messages go directly into frames. */
+    private final BlockWriter blocks;
+
     private long sequence;
     private long number;
     private long position;
+    /** The position after the messages in {@link #blocks}. */
+    private long blockPosition;
+
     private long timeMs;
     private int frameCount;
     /** The free space of the last frame, as offsets in {@link #frames}. */
     private int cursor;
 
     private int limit;
-    /** Bytes of a long message that are in frames already. */
+    /** Bytes of a long message or a block that are in frames already. */
     private int packedLength;
-    /** Whether the last frame is a note. */
-    private boolean isNote;
+    /** The length of the last frame's payload if it is only the start of a message that never ends; otherwise 0. */
+    private int markerLength;
 
     /** Creates an encoder that continues a stream. */
     public MessageEncoder(final FrameSealer sealer, final StreamEnd end) {
-        this(sealer, end, Long.MAX_VALUE);
+        this(sealer, end, Long.MAX_VALUE, null);
     }
 
-    /** Creates an encoder for a journal whose segments have this many frames. */
-    public MessageEncoder(final FrameSealer sealer, final StreamEnd end, final long segmentFrames) {
+    /** Creates an encoder for a journal whose segments have this many frames. It owns the writer of blocks, which can be null. */
+    public MessageEncoder(
+            final FrameSealer sealer, final StreamEnd end, final long segmentFrames, final BlockWriter blocks) {
+        this.blocks = blocks;
+        blockPosition = end.position();
         this.sealer = sealer;
         this.segmentFrames = segmentFrames;
         sequence = end.sequence();
@@ -59,14 +74,22 @@ public final class MessageEncoder {
      */
     public boolean add(final DirectBuffer buffer, final int offset, final int length, final long attached) {
         if (attached == NoteLayout.AS_POSITION) {
+            endBlock();
             return addNote(buffer, offset, length);
         }
+        if (attached == LEVEL_AS_POSITION) {
+            endBlock();
+            return beginMarker(blockMagic(), MessageLayout.FRAGMENT_OFFSET);
+        }
+        if (blocks != null) {
+            return addToBlock(buffer, offset, length, attached);
+        }
         if (length > MessageLayout.WHOLE_LIMIT) {
-            if (!addFragments(buffer, offset, length)) {
+            if (!addFragments(buffer, offset, length, MessageLayout.MAGIC | MessageLayout.FRAGMENT_FLAG)) {
                 return false;
             }
         } else {
-            if (cursor + MessageLayout.PREFIX_LENGTH + length > limit && !beginFrame(0)) {
+            if (cursor + MessageLayout.PREFIX_LENGTH + length > limit && !beginFrame(MessageLayout.MAGIC)) {
                 return false;
             }
             frames.putShort(cursor, (short) length, LITTLE_ENDIAN);
@@ -80,9 +103,39 @@ public final class MessageEncoder {
         return true;
     }
 
-    private boolean addFragments(final DirectBuffer buffer, final int offset, final int length) {
+    /** A message counts as added only if the batch has room for all its frames. So a long one is compressed at once. */
+    private boolean addToBlock(final DirectBuffer buffer, final int offset, final int length, final long attached) {
+        if (packedLength == 0) {
+            if (frameCount + BLOCK_FRAMES > BATCH_LIMIT || !blocks.add(buffer, offset, length)) {
+                return false;
+            }
+            if (attached != MessageLayout.NO_POSITION) {
+                blockPosition = attached;
+            }
+        }
+        return !blocks.isLong() || endBlock();
+    }
+
+    /** Moves the open block into frames. Returns false if the batch is full before the end of a long one. */
+    private boolean endBlock() {
+        if (blocks == null || blocks.count() == 0) {
+            return true;
+        }
+        if (packedLength == 0) {
+            blocks.finish();
+        }
+        if (!addFragments(blocks.block(), 0, blocks.blockLength(), blockMagic())) {
+            return false;
+        }
+        number += blocks.count();
+        position = blockPosition;
+        blocks.clear();
+        return true;
+    }
+
+    private boolean addFragments(final DirectBuffer buffer, final int offset, final int length, final int magic) {
         while (packedLength < length) {
-            if (!beginFrame(MessageLayout.FRAGMENT_FLAG)) {
+            if (!beginFrame(magic)) {
                 return false;
             }
             final int frame = frameOffset(frameCount - 1);
@@ -104,18 +157,30 @@ public final class MessageEncoder {
             return false;
         }
         for (int i = 0; i < count; i++) {
-            beginFrame(MessageLayout.FRAGMENT_FLAG);
-            final int frame = frameOffset(frameCount - 1);
-            frames.putInt(frame + MessageLayout.MESSAGE_LENGTH_OFFSET, MessageLayout.WHOLE_LIMIT + 1, LITTLE_ENDIAN);
-            frames.putInt(frame + MessageLayout.MESSAGE_OFFSET_OFFSET, 0);
-            frames.putBytes(frame + MessageLayout.FRAGMENT_OFFSET, body, offset, length);
-            cursor = limit;
-            isNote = true;
+            beginMarker(MessageLayout.MAGIC | MessageLayout.FRAGMENT_FLAG, NoteLayout.LENGTH);
+            frames.putBytes(frameOffset(frameCount - 1) + MessageLayout.FRAGMENT_OFFSET, body, offset, length);
         }
         return true;
     }
 
-    private boolean beginFrame(final int flags) {
+    /** Begins a message or a block that never ends. Its frame has zeros after the payload. */
+    private boolean beginMarker(final int magic, final int payloadLength) {
+        if (!beginFrame(magic)) {
+            return false;
+        }
+        final int frame = frameOffset(frameCount - 1);
+        frames.putInt(frame + MessageLayout.MESSAGE_LENGTH_OFFSET, MessageLayout.WHOLE_LIMIT + 1, LITTLE_ENDIAN);
+        frames.putInt(frame + MessageLayout.MESSAGE_OFFSET_OFFSET, 0);
+        cursor = limit;
+        markerLength = payloadLength;
+        return true;
+    }
+
+    private int blockMagic() {
+        return MessageLayout.BLOCK_MAGIC | blocks.level() << MessageLayout.FLAGS_SHIFT;
+    }
+
+    private boolean beginFrame(final int magic) {
         if (frameCount == BATCH_LIMIT) {
             return false;
         }
@@ -123,7 +188,7 @@ public final class MessageEncoder {
             endFrame();
         }
         final int frame = frameOffset(frameCount++);
-        frames.putInt(frame, MessageLayout.MAGIC | flags, LITTLE_ENDIAN);
+        frames.putInt(frame, magic, LITTLE_ENDIAN);
         frames.putLong(frame + MessageLayout.NUMBER_OFFSET, number, LITTLE_ENDIAN);
         cursor = frame + MessageLayout.HEADER_LENGTH;
         limit = frame + LatticeFrame.LENGTH;
@@ -133,19 +198,22 @@ public final class MessageEncoder {
     private void endFrame() {
         final int frame = frameOffset(frameCount - 1);
         final long count = number - frames.getLong(frame + MessageLayout.NUMBER_OFFSET, LITTLE_ENDIAN);
-        payloadLengths[frameCount - 1] = isNote ? NoteLayout.LENGTH : cursor - frame;
-        isNote = false;
+        payloadLengths[frameCount - 1] = markerLength > 0 ? markerLength : cursor - frame;
+        markerLength = 0;
         frames.putShort(frame + MessageLayout.END_OFFSET, (short) (cursor - frame), LITTLE_ENDIAN);
         frames.putShort(frame + MessageLayout.COUNT_OFFSET, (short) count, LITTLE_ENDIAN);
         frames.putLong(frame + MessageLayout.POSITION_OFFSET, position, LITTLE_ENDIAN);
     }
 
     boolean isEmpty() {
-        return frameCount == 0;
+        return frameCount == 0 && (blocks == null || blocks.count() == 0);
     }
 
     /** Seals the batch, and returns the number of its frames. They are valid until the next {@link #add}. */
     public int seal(final long nowMs) {
+        if (packedLength == 0) {
+            endBlock();
+        }
         final int count = frameCount;
         if (count > 0) {
             endFrame();
@@ -169,6 +237,9 @@ public final class MessageEncoder {
     /** Frees the batch. Idempotent. */
     void close() {
         DirectMemory.free(frames);
+        if (blocks != null) {
+            blocks.close();
+        }
     }
 
     private static int frameOffset(final int index) {

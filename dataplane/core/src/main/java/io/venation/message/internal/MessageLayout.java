@@ -22,6 +22,9 @@ import io.venation.message.MessageLimits;
  * next sequences. Any other frame aborts it, and the next message takes its number. So one frame is enough to continue a journal, and
  * a binary search finds a number or a time.
  *
+ * <p>A frame of version 2 has one fragment of a {@linkplain BlockLayout block} and nothing else. Its byte 3 is the writer's level of
+ * compression. A block is like a long message that takes several numbers, and all of them end in its last frame. Only journals have blocks.
+ *
  * <p>The methods take the address of the 12,288 bytes of a frame.
  */
 public final class MessageLayout {
@@ -35,7 +38,9 @@ public final class MessageLayout {
     public static final int WHOLE_LIMIT = LatticeFrame.LENGTH - HEADER_LENGTH - PREFIX_LENGTH;
 
     static final int MAGIC = 'V' | ('M' << 8) | (1 << 16);
-    static final int FRAGMENT_FLAG = 1 << 24;
+    static final int BLOCK_MAGIC = 'V' | ('M' << 8) | (2 << 16);
+    static final int FLAGS_SHIFT = 24;
+    static final int FRAGMENT_FLAG = 1 << FLAGS_SHIFT;
     static final int END_OFFSET = 4;
     static final int COUNT_OFFSET = 6;
     static final int NUMBER_OFFSET = 8;
@@ -69,10 +74,15 @@ public final class MessageLayout {
         OffHeap.putU32(frame + MESSAGE_LENGTH_OFFSET, WHOLE_LIMIT + (isTaken ? 2 : 1));
     }
 
+    /** Returns whether a frame starts like a fragment of a block. It need not be valid. */
+    public static boolean isBlock(final long frame) {
+        return (OffHeap.getU32(frame) & (FRAGMENT_FLAG - 1)) == BLOCK_MAGIC;
+    }
+
     /** Returns whether a frame has this format. The other methods require it. */
     public static boolean isValid(final long frame) {
         final int end = end(frame);
-        if ((OffHeap.getU32(frame) & ~FRAGMENT_FLAG) != MAGIC
+        if (((OffHeap.getU32(frame) & ~FRAGMENT_FLAG) != MAGIC && !isBlock(frame))
                 || end <= HEADER_LENGTH
                 || end > LatticeFrame.LENGTH
                 || firstNumber(frame) < 0
@@ -81,25 +91,34 @@ public final class MessageLayout {
                 || position(frame) < NO_POSITION) {
             return false;
         }
+        if (isBlock(frame)) {
+            return isFragment(frame, BlockLayout.HEADER_LENGTH, BlockLayout.LENGTH_LIMIT)
+                    && end == FRAGMENT_OFFSET + fragmentLength(frame)
+                    && isLastFragment(frame) == (count(frame) > 0);
+        }
         int offset = HEADER_LENGTH;
         int count = 0;
         if (hasFragment(frame)) {
-            final int length = messageLength(frame);
-            final int start = messageOffset(frame);
-            if (length <= WHOLE_LIMIT
-                    || length > MessageLimits.LENGTH_LIMIT
-                    || start < 0
-                    || start >= length
-                    || start % FRAGMENT_LIMIT != 0) {
+            if (!isFragment(frame, WHOLE_LIMIT, MessageLimits.LENGTH_LIMIT)) {
                 return false;
             }
             offset = FRAGMENT_OFFSET + fragmentLength(frame);
-            count = length - start <= FRAGMENT_LIMIT ? 1 : 0;
+            count = isLastFragment(frame) ? 1 : 0;
         }
         for (; offset <= end - PREFIX_LENGTH; count++) {
             offset += PREFIX_LENGTH + OffHeap.getU16(frame + offset);
         }
         return offset == end && count == count(frame);
+    }
+
+    private static boolean isFragment(final long frame, final int tooShort, final int longest) {
+        final int length = messageLength(frame);
+        final int start = messageOffset(frame);
+        return length > tooShort && length <= longest && start >= 0 && start < length && start % FRAGMENT_LIMIT == 0;
+    }
+
+    private static boolean isLastFragment(final long frame) {
+        return messageLength(frame) - messageOffset(frame) <= FRAGMENT_LIMIT;
     }
 
     /** Returns the bytes in use. */
@@ -122,6 +141,19 @@ public final class MessageLayout {
         return firstNumber(frame) + count(frame);
     }
 
+    /** Returns the lowest number that a reader can deliver if it starts at this frame. */
+    public static long firstWholeNumber(final long frame) {
+        if (earlierFrames(frame) == 0) {
+            return firstNumber(frame);
+        }
+        return firstNumber(frame) + (isBlock(frame) ? count(frame) : Math.min(1, count(frame)));
+    }
+
+    /** Returns the level of compression of a block's writer; 0 for none. */
+    public static int level(final long frame) {
+        return (int) OffHeap.getU32(frame) >>> FLAGS_SHIFT;
+    }
+
     /** Returns when the frame was packed, in ms since 1970. */
     public static long timeMs(final long frame) {
         return OffHeap.getU64(frame + TIME_OFFSET);
@@ -138,7 +170,7 @@ public final class MessageLayout {
     }
 
     static boolean hasFragment(final long frame) {
-        return (OffHeap.getU32(frame) & FRAGMENT_FLAG) != 0;
+        return (OffHeap.getU32(frame) & FRAGMENT_FLAG) != 0 || isBlock(frame);
     }
 
     static int messageLength(final long frame) {

@@ -121,6 +121,11 @@ public final class MessageSender {
         return enqueue(new UnsafeBuffer(body), 0, body.length, NoteLayout.AS_POSITION);
     }
 
+    /** Offers a frame that records the level of the encoder's blocks, with the results of {@link #offer}. */
+    public long offerLevel() {
+        return enqueue(new UnsafeBuffer(new byte[0]), 0, 0, MessageEncoder.LEVEL_AS_POSITION);
+    }
+
     /** Returns a ticket, or 0 if the message must take the queue. */
     private long packDirectly(final DirectBuffer buffer, final int offset, final int length, final long position) {
         if (!tryLock()) {

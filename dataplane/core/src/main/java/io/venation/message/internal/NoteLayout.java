@@ -61,6 +61,7 @@ public final class NoteLayout {
     public static boolean isNote(final long frame, final long receipt) {
         return hasLength(receipt)
                 && MessageLayout.count(frame) == 0
+                && !MessageLayout.isBlock(frame)
                 && MessageLayout.isValid(frame)
                 && MessageLayout.earlierFrames(frame) == 0;
     }

@@ -60,7 +60,7 @@ public final class FrameEntry {
     /** Returns whether the segment with this header page has a table. */
     public static boolean hasTable(final ByteBuffer page) {
         return page.duplicate().order(ByteOrder.LITTLE_ENDIAN).getShort(SegmentHeaderEncoder.versionEncodingOffset())
-                == VERSION;
+                >= VERSION;
     }
 
     /** Returns the offset of an entry in its file. The payloads start at the index {@code segmentFrames}. */

@@ -76,6 +76,7 @@ public final class LinkStatusText {
             try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
                 fields.put("first_message", reader.next());
                 fields.put("next_message", reader.end());
+                fields.put("compression", reader.compression().toString());
             }
         }
         fields.put(

@@ -4,6 +4,7 @@ import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
+import io.venation.link.Compression;
 import io.venation.message.internal.MessageLayout;
 import io.venation.message.internal.StreamEnd;
 import io.venation.seal.FrameVerifier;
@@ -14,14 +15,19 @@ import java.util.function.Predicate;
 
 /** Finds messages in a journal by binary search. It uses only frames that pass verification, and steps over the others. One thread. */
 public final class MessageSearch implements AutoCloseable {
+    /** The level of a stream whose messages go directly into frames. */
+    public static final int NO_BLOCKS = -1;
+
     /**
      * Describes the messages of a verified frame.
      *
      * @param firstNumber   of its first message.
      * @param firstSequence of the frame in which that message starts.
+     * @param wholeNumber   the lowest number that starts in this frame or later, if a message ends here.
+     * @param level         of the compression of its block, or {@link #NO_BLOCKS}.
      * @param end           of the stream after the frame.
      */
-    public record Frame(long firstNumber, long firstSequence, StreamEnd end) {
+    public record Frame(long firstNumber, long firstSequence, long wholeNumber, int level, StreamEnd end) {
         long sequence() {
             return end.sequence() - 1;
         }
@@ -36,7 +42,7 @@ public final class MessageSearch implements AutoCloseable {
             if (after == null || after.firstNumber() > number) {
                 return null;
             }
-            return new Span(after.firstNumber() == number ? after.firstSequence() : after.sequence(), after.sequence());
+            return new Span(number < after.wholeNumber() ? after.firstSequence() : after.sequence(), after.sequence());
         }
     }
 
@@ -71,7 +77,9 @@ public final class MessageSearch implements AutoCloseable {
         if (span != null) {
             start = span.first();
         } else if (before != null) {
-            start = before.firstNumber() == number ? before.firstSequence() : before.sequence() + 1;
+            final boolean isInBlock =
+                    before.level() != NO_BLOCKS && before.end().number() == before.firstNumber();
+            start = isInBlock || before.firstNumber() == number ? before.firstSequence() : before.sequence() + 1;
         }
         return Math.max(start, control.first());
     }
@@ -108,10 +116,7 @@ public final class MessageSearch implements AutoCloseable {
 
     /** Returns the end of the last intact frame before a sequence, or that of an empty stream. */
     public StreamEnd endBefore(final long sequence) throws IOException {
-        Frame last = firstIntact(Math.max(0, sequence - 1), sequence);
-        if (last == null) {
-            last = search(frame -> false, sequence).before();
-        }
+        final Frame last = lastIntact(sequence);
         return last == null ? StreamEnd.empty(0) : last.end();
     }
 
@@ -131,6 +136,29 @@ public final class MessageSearch implements AutoCloseable {
         }
         control.damagedAgain(next - 1);
         throw new StoreException(directory, problem + ", is damaged. Repair it: venation link verify " + directory);
+    }
+
+    /** Returns the level of compression of the last writer, or {@link #NO_BLOCKS}. Notes and the markers of gaps do not tell it. */
+    public int lastLevel() throws IOException {
+        if (!control.hasBlocks()) {
+            return NO_BLOCKS;
+        }
+        for (long end = control.written(); end > control.first(); ) {
+            final Frame frame = lastIntact(end);
+            if (frame == null) {
+                break;
+            }
+            if (frame.level() != NO_BLOCKS || frame.end().number() > frame.firstNumber()) {
+                return frame.level();
+            }
+            end = frame.firstSequence();
+        }
+        return Compression.ZSTD.level();
+    }
+
+    private Frame lastIntact(final long end) throws IOException {
+        final Frame last = firstIntact(Math.max(0, end - 1), end);
+        return last != null ? last : search(frame -> false, end).before();
     }
 
     private Boundary searchNumber(final long number) throws IOException {
@@ -171,6 +199,8 @@ public final class MessageSearch implements AutoCloseable {
                 return new Frame(
                         MessageLayout.firstNumber(frame),
                         sequence - MessageLayout.earlierFrames(frame),
+                        MessageLayout.firstWholeNumber(frame),
+                        MessageLayout.isBlock(frame) ? MessageLayout.level(frame) : NO_BLOCKS,
                         StreamEnd.after(frame, sequence));
             }
             sequence++;

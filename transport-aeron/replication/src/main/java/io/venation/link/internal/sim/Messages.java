@@ -1,17 +1,21 @@
 package io.venation.link.internal.sim;
 
+import io.venation.message.internal.MessageLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Creates messages that differ from all others, and recognizes them in readers and in files. */
 final class Messages {
     private static final int MARK = 0xA7E5_C39B;
+    private static final int BLOCK_MAGIC = 'V' | ('M' << 8) | (2 << 16);
+    private static final int BLOCK_HEADER_LENGTH = 40;
     private static final int TOKEN_LENGTH = Long.BYTES;
 
     /** Each message ends with its token twice, because the end of a frame can divide one. */
@@ -44,6 +48,9 @@ final class Messages {
         byte[] content() {
             final byte[] content = new byte[length];
             Arrays.fill(content, (byte) (1 + id % 100));
+            if (id % 2 == 1) { // so that compressed blocks have several frames too
+                new SplittableRandom(id).nextBytes(content);
+            }
             final UnsafeBuffer buffer = new UnsafeBuffer(content);
             for (int offset = length - SHORTEST; offset < length; offset += TOKEN_LENGTH) {
                 buffer.putInt(offset, id);
@@ -93,12 +100,43 @@ final class Messages {
     void find(final byte[] file, final BitSet ids) {
         final UnsafeBuffer buffer = new UnsafeBuffer(file);
         for (int last = TOKEN_LENGTH - 1; last < file.length; last++) {
-            if (file[last] == (byte) (MARK >>> 24)) {
+            if (file[last] == 'V' && isBlock(buffer, last)) {
+                last += findInBlock(buffer, last, ids) - 1;
+            } else if (file[last] == (byte) (MARK >>> 24)) {
                 final int id = buffer.getInt(last + 1 - TOKEN_LENGTH);
                 if (get(id) != null && buffer.getInt(last + 1 - Integer.BYTES) == (MARK ^ id)) {
                     ids.set(id);
                 }
             }
         }
+    }
+
+    private static boolean isBlock(final UnsafeBuffer file, final int offset) {
+        return offset + BLOCK_HEADER_LENGTH <= file.capacity()
+                && (file.getInt(offset) & ~(1 << 24)) == BLOCK_MAGIC
+                && file.getChar(offset + 4) > BLOCK_HEADER_LENGTH;
+    }
+
+    /**
+     * Adds the ids of the messages that end in a frame of a block, and returns the length of its payload. Compression hides their tokens, but
+     * the position in the header is the id of the last one.
+     */
+    private int findInBlock(final UnsafeBuffer file, final int offset, final BitSet ids) {
+        final int length = file.getChar(offset + 4);
+        final int count = file.getChar(offset + 6);
+        final long first = file.getLong(offset + 8);
+        if (count == 0) { // the frame that records a level has only the header
+            return file.getInt(offset + 32) == MessageLayout.WHOLE_LIMIT + 1 ? BLOCK_HEADER_LENGTH : length;
+        }
+        Message message = get(file.getLong(offset + 24));
+        if (message == null || message.number != first + count - 1) { // damaged
+            return 1;
+        }
+        for (;
+                message != null && message.number >= first && offset + length <= file.capacity();
+                message = message.previous) {
+            ids.set(message.id);
+        }
+        return length;
     }
 }

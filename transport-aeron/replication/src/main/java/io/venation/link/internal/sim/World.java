@@ -35,6 +35,12 @@ final class World implements AutoCloseable {
     /** Whether the third site follows the second, and not the original. */
     boolean isChain;
 
+    /** Whether writers can compress. */
+    final boolean compresses;
+
+    /** Makes the choices of compression, so that they change no other run. */
+    final SplittableRandom blockRandom;
+
     private final Set<LinkFault> faults = EnumSet.noneOf(LinkFault.class);
     private final Consumer<String> trace;
     private long nowMs;
@@ -43,6 +49,8 @@ final class World implements AutoCloseable {
     World(final long seed, final Set<LinkFault> possible, final Consumer<String> trace) {
         this.trace = trace;
         random = new SplittableRandom(seed);
+        blockRandom = new SplittableRandom(seed + 5_000);
+        compresses = blockRandom.nextInt(3) == 0;
         for (final LinkFault kind : LinkFault.values()) {
             final int percent = switch (kind) {
                 case ROLLBACK -> 10;
@@ -64,7 +72,8 @@ final class World implements AutoCloseable {
         hosts.getFirst().creates = true;
         hosts.getLast().isDrilled = hasService && shape == 2 && chance(30);
         trace(hosts.size() + " sites" + (isChain ? " in a chain" : "") + (hasService ? " with services" : "")
-                + (hosts.getLast().isDrilled ? " and a drill" : "") + ", " + faults);
+                + (hosts.getLast().isDrilled ? " and a drill" : "") + (compresses ? ", compressed" : "") + ", "
+                + faults);
     }
 
     boolean has(final LinkFault kind) {

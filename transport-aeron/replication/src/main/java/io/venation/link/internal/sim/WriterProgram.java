@@ -1,6 +1,7 @@
 package io.venation.link.internal.sim;
 
 import io.venation.link.Acknowledgement;
+import io.venation.link.Compression;
 import io.venation.link.internal.sim.Messages.Message;
 import io.venation.link.internal.write.JournalWriter;
 import io.venation.message.internal.MessageSender;
@@ -42,6 +43,7 @@ final class WriterProgram extends Program {
                 directory,
                 siteCount == 0 ? new Acknowledgement.Durable() : new Acknowledgement.Replicated(siteCount),
                 host.retention,
+                compression(),
                 new MessageSender.Options(LONGEST, QUEUE_LENGTH, false, env.clock(), env.epochClock()),
                 sending,
                 () -> {}));
@@ -52,6 +54,15 @@ final class WriterProgram extends Program {
         if (!mount.isKilled()) {
             reign = world.audit.onWriter(host, next, last);
         }
+    }
+
+    /** Null keeps the choice of the stream. So a stream can begin without blocks, and can store them without compression later. */
+    private Compression compression() {
+        return switch (world.compresses ? world.blockRandom.nextInt(5) : -1) {
+            case 0, 1 -> Compression.ZSTD;
+            case 2 -> Compression.NONE;
+            default -> null;
+        };
     }
 
     private void onFatal(final Throwable error) {

@@ -82,6 +82,7 @@ final class JournalSender implements AutoCloseable {
             endAtMissing(sinkDurable);
             return 0;
         }
+        lane.requireCapablePeer(output.slot(0), output.stride(), count);
         if (deduplicates) {
             announce(output, count);
         }

@@ -8,6 +8,7 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.journal.StreamContent;
 import io.venation.link.Acknowledgement;
+import io.venation.link.Compression;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.message.internal.MessageEncoder;
 import io.venation.message.internal.MessageSender;
@@ -33,6 +34,7 @@ public final class JournalWriter implements AutoCloseable {
 
     public final FrameJournal journal;
     public final StreamEnd recovered;
+    public final Compression compression;
     public final MessageAcknowledgements acknowledgements;
     public final JournalOutlet outlet;
     public final MessageSender sender;
@@ -44,11 +46,12 @@ public final class JournalWriter implements AutoCloseable {
 
     private boolean isDrained;
 
-    /** Opens or creates a journal. The writer runs {@code onWritten} when {@link #commit} has work. */
+    /** Opens or creates a journal. The writer runs {@code onWritten} when {@link #commit} has work. Without a wanted compression, it keeps that of the stream. */
     public JournalWriter(
             final Path directory,
             final Acknowledgement acknowledgement,
             final Retention retention,
+            final Compression wanted,
             final MessageSender.Options options,
             final SendingThread writingThread,
             final Runnable onWritten)
@@ -58,6 +61,9 @@ public final class JournalWriter implements AutoCloseable {
         journal = Originals.open(directory, kernels, options.epochClock(), StreamContent.MESSAGES);
         final JournalControl control = journal.control();
         try (MessageSearch search = new MessageSearch(directory, control, kernels)) {
+            final BlockChoice choice = BlockChoice.of(
+                    directory, control, search, wanted, options.epochClock().time());
+            compression = choice.compression();
             recovered = search.requireEnd();
             SessionMark.endBatches(directory, recovered.number());
             final MessageMarks marks = new MessageMarks(
@@ -79,9 +85,13 @@ public final class JournalWriter implements AutoCloseable {
                     new MessageEncoder(
                             new FrameSealer(kernels, journal.suite(), true),
                             recovered,
-                            control.header().segmentFrames()),
+                            control.header().segmentFrames(),
+                            choice.newWriter()),
                     outlet,
                     options);
+            if (choice.isChanged()) {
+                sender.offerLevel(); // the queue is empty
+            }
         } catch (final IOException | RuntimeException | Error e) {
             CloseHelper.quietClose(journal);
             throw e;

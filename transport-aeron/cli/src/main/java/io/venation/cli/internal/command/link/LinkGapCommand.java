@@ -88,8 +88,9 @@ public final class LinkGapCommand extends StorageCommand {
             final long first = search.endBefore(frames.first()).number();
             final long marked = search.endBefore(frames.end()).number();
             final MessageSearch.Span span = search.framesOf(marked);
-            final long next =
-                    span != null && span.first() < frames.end() ? marked + 1 : marked; // it began in a lost frame
+            final long next = span != null && span.first() < frames.end()
+                    ? search.frameFrom(marked).wholeNumber()
+                    : marked; // it began in a lost frame
             fields.put("first_message", first);
             fields.put("next_message", next);
             text += next > first ? ", with " + range("message number", first, next) : "";

@@ -13,6 +13,7 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.JournalGap;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.StreamContent;
+import io.venation.link.Compression;
 import io.venation.link.ConsumerStatus;
 import io.venation.link.GapNote;
 import io.venation.link.LinkMessageReader;
@@ -96,7 +97,14 @@ public final class LinkStatusCommand extends StorageCommand {
                                         Locale.ROOT, ", %,d datagram%s refused", refused, refused == 1 ? "" : "s")));
         if (control.content() == StreamContent.MESSAGES) {
             try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
-                console().line(String.format(Locale.ROOT, "first message %,d, next %,d", reader.next(), reader.end()));
+                final Compression compression = reader.compression();
+                console()
+                        .line(String.format(
+                                Locale.ROOT,
+                                "first message %,d, next %,d%s",
+                                reader.next(),
+                                reader.end(),
+                                compression.level() == 0 ? "" : ", compressed with " + compression));
             }
         }
         for (final JournalGap gap : JournalGap.list(directory)) {

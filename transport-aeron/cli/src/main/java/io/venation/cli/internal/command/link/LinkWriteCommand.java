@@ -14,6 +14,7 @@ import io.venation.journal.StreamContent;
 import io.venation.journal.internal.Refusals;
 import io.venation.journal.internal.SiteState;
 import io.venation.link.Acknowledgement;
+import io.venation.link.Compression;
 import io.venation.link.LinkMessageWriter;
 import io.venation.link.internal.site.Promotion;
 import io.venation.store.StoreException;
@@ -24,10 +25,12 @@ import java.time.Duration;
 import java.util.Map;
 import org.agrona.concurrent.SystemEpochClock;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /** Implements {@code venation link write}, which appends standard input to a stream. */
 @Command(
@@ -39,7 +42,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  venation link write /srv/orders --keep 7d",
-            "  cat batch.csv | venation link write /srv/rows --lines",
+            "  cat batch.csv | venation link write /srv/rows --lines --compress zstd",
             "  venation link write /srv/orders --from-aeron aeron:ipc --stream-id 10",
             "  cat batch.csv | venation link write /srv/orders --acknowledge replicated=1"
         })
@@ -69,6 +72,15 @@ public final class LinkWriteCommand extends StorageCommand {
                     "Each message has a rising position: a number and a tab, space or colon before the line, or 8"
                             + " bytes after the length. Messages up to the last position of the journal are skipped, so a replay writes each once.")
     private boolean hasPositions;
+
+    @Option(
+            names = "--compress",
+            paramLabel = "none|zstd[:LEVEL]",
+            converter = CompressionName.class,
+            description =
+                    "Compress the next messages with Zstandard, at a level from 1 (default) to 19. The stream remembers the"
+                            + " choice at all sites. Release a1c51b39 can then neither read nor copy it (default: as before; none for a new stream).")
+    private Compression compression;
 
     @Option(names = "--last-position", description = "Only print the last durable position, or -1 if there is none.")
     private boolean printsLastPosition;
@@ -114,10 +126,11 @@ public final class LinkWriteCommand extends StorageCommand {
     protected int run() throws IOException {
         final AeronStream stream = aeron.source(channel);
         final boolean hasMessages = messages.isChosen() || stream != null || printsLastPosition;
-        if (!hasMessages && (hasPositions || printsAcknowledged)) {
+        if (!hasMessages && (hasPositions || printsAcknowledged || compression != null)) {
             throw new ParameterException(
                     spec().commandLine(),
-                    (hasPositions ? "--positions" : "--print-acknowledged") + ": needs --lines or --framed");
+                    (hasPositions ? "--positions" : printsAcknowledged ? "--print-acknowledged" : "--compress")
+                            + ": needs --lines or --framed");
         }
         if (stream != null) {
             DriverConnection.requireDriver(stream);
@@ -169,8 +182,7 @@ public final class LinkWriteCommand extends StorageCommand {
 
     private void write(final boolean hasMessages, final AeronStream stream) throws IOException {
         if (hasMessages) {
-            try (LinkMessageWriter writer =
-                    LinkMessageWriter.open(directory, acknowledgement, keep.retention(), messages.limits())) {
+            try (LinkMessageWriter writer = openWriter()) {
                 final GapReporter gaps = new GapReporter(this, writer);
                 final MessageSource source =
                         stream == null ? pipe(writer, gaps) : new AeronSource(this, directory, stream, gaps);
@@ -179,6 +191,12 @@ public final class LinkWriteCommand extends StorageCommand {
         } else {
             new ByteWriting(this, directory, acknowledgement).run(keep.retention(), timeout);
         }
+    }
+
+    private LinkMessageWriter openWriter() throws IOException {
+        return compression == null
+                ? LinkMessageWriter.open(directory, acknowledgement, keep.retention(), messages.limits())
+                : LinkMessageWriter.open(directory, acknowledgement, keep.retention(), messages.limits(), compression);
     }
 
     private MessageSource pipe(final LinkMessageWriter writer, final GapReporter gaps) throws IOException {
@@ -211,5 +229,17 @@ public final class LinkWriteCommand extends StorageCommand {
     private void printLastPosition() throws IOException {
         final long position = LinkMessageWriter.lastPosition(directory);
         console().line(json() ? Json.of(Map.of("position", position)) : Long.toString(position));
+    }
+
+    /** Parses the value of {@code --compress}. */
+    static final class CompressionName implements ITypeConverter<Compression> {
+        @Override
+        public Compression convert(final String text) {
+            try {
+                return Compression.parse(text);
+            } catch (final IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
+            }
+        }
     }
 }

@@ -83,6 +83,20 @@ final class LinkMessagesCommandTest {
     }
 
     @Test
+    void shouldCompressUntilItIsToldOtherwise() throws IOException {
+        final String lines = "a line of a log\n".repeat(50_000);
+        out("write --lines --compress zstd:3", "");
+        out("write --lines", lines);
+        assertTrue(out("status").contains("next 50,000, compressed with zstd:3"));
+        assertTrue(Files.size(directory.resolve("frames-0000000000000000")) < 4_096 * 81 + lines.length() / 2);
+        out("write --lines --compress none", "last\n");
+        assertEquals("none", JSON.std.mapFrom(out("status --json")).get("compression"));
+        assertEquals(lines + "last\n", out("read"));
+        assertEnds(2, "--compress: needs --lines or --framed", run("write --compress zstd", ""));
+        assertEnds(2, "a level from 1 to 19, not 'zstd:20'", run("write --lines --compress zstd:20", ""));
+    }
+
+    @Test
     void shouldKeepTheBytesOfLinesAndFramedMessages() throws IOException {
         final String lines = "\357\273\277a\r\n\n\0\212\377\r\13\n" + "x".repeat(300_000) + "\nlast";
         assertEquals(
