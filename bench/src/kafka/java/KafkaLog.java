@@ -1,10 +1,15 @@
+import io.venation.bench.internal.message.Content;
+import io.venation.bench.internal.message.Lines;
 import io.venation.bench.internal.message.MessageLog;
+import io.venation.bench.internal.message.Payload;
 import io.venation.bench.internal.message.Requests;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.apache.kafka.clients.admin.Admin;
@@ -19,8 +24,11 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Writes to one partition with two replicas: {@code KafkaLog ADDRESS BATCH_BYTES}. A request has the arguments of {@link #turn}. The
+ * Writes to one partition with two replicas: {@code KafkaLog ADDRESS BATCH_BYTES [INPUT]}. A request has the arguments of {@link #turn}. The
  * producer needs no callbacks, because each turn reads its messages back.
+ *
+ * <p>With an input, which is that of {@link Lines#of}, the producer compresses. It then has {@code acks=1}, so that it does not wait for a
+ * WAN, and a turn ends when the second broker has all records.
  */
 final class KafkaLog extends MessageLog {
     private static final TopicPartition PARTITION = new TopicPartition("bench", 0);
@@ -31,7 +39,8 @@ final class KafkaLog extends MessageLog {
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private byte[] value = {};
 
-    private KafkaLog(final String address, final int batchLength) throws InterruptedException, ExecutionException {
+    private KafkaLog(final String address, final int batchLength, final boolean compresses)
+            throws InterruptedException, ExecutionException {
         admin = Admin.create(Map.of("bootstrap.servers", address));
         admin.createTopics(List.of(new NewTopic(PARTITION.topic(), Map.of(0, List.of(0, 1)))))
                 .all()
@@ -41,7 +50,11 @@ final class KafkaLog extends MessageLog {
                         "bootstrap.servers",
                         address,
                         "acks",
-                        "all",
+                        compresses ? "1" : "all",
+                        "compression.type",
+                        compresses ? "zstd" : "none",
+                        "compression.zstd.level",
+                        1,
                         "batch.size",
                         batchLength,
                         "linger.ms",
@@ -66,7 +79,8 @@ final class KafkaLog extends MessageLog {
     }
 
     public static void main(final String[] args) throws IOException, InterruptedException, ExecutionException {
-        try (KafkaLog log = new KafkaLog(args[0], Integer.parseInt(args[1]))) {
+        final Lines lines = args.length > 2 ? Lines.of(args[2]) : null;
+        try (KafkaLog log = new KafkaLog(args[0], Integer.parseInt(args[1]), lines != null)) {
             // If the benchmark is killed during a turn, the producer would wait minutes for its brokers.
             ProcessHandle.current()
                     .parent()
@@ -75,14 +89,18 @@ final class KafkaLog extends MessageLog {
                     .thenRun(() -> Runtime.getRuntime().halt(1));
             Requests.serve(request -> {
                 final String[] words = request.split(" ", -1);
-                return Double.toString(
-                        log.turn(Integer.parseInt(words[0]), Long.parseLong(words[1]), Long.parseLong(words[2])));
+                final Content content = lines == null ? new Payload(Integer.parseInt(words[0])) : lines;
+                return Double.toString(log.turn(content, Long.parseLong(words[1]), Long.parseLong(words[2])));
             });
         }
     }
 
     @Override
     protected void append(final DirectBuffer message) {
+        if (message.byteArray() != null) {
+            producer.send(new ProducerRecord<>(PARTITION.topic(), PARTITION.partition(), null, message.byteArray()));
+            return;
+        }
         if (value.length != message.capacity()) {
             value = new byte[message.capacity()];
             message.getBytes(0, value);
@@ -99,6 +117,10 @@ final class KafkaLog extends MessageLog {
     @Override
     protected void flush() {
         producer.flush();
+        final long startNs = System.nanoTime();
+        while (end() < count() && System.nanoTime() - startNs < TimeUnit.MINUTES.toNanos(1)) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+        }
     }
 
     @Override

@@ -94,6 +94,29 @@ final class BenchMessagesTest {
     }
 
     @Test
+    @Tag("long")
+    void shouldMeasureRealMessagesOnAWan(@TempDir final Path directory) throws IOException, InterruptedException {
+        final String cause = EmulatedLine.unavailabilityCause();
+        assumeTrue(cause == null, cause);
+        final Map<String, Double> medians = new HashMap<>();
+        for (final Object element : JSON.std.listFrom(BenchRuns.output(
+                "bench",
+                "messages",
+                "--parts=real-wan,delay-wan",
+                "--rates=500",
+                "--rounds=1",
+                "--millis=20",
+                "--warm-up=0",
+                "--json",
+                "--dir=" + directory))) {
+            final Map<?, ?> row = (Map<?, ?>) element;
+            medians.put(row.get("what") + " " + row.get("variant"), ((Number) row.get("median")).doubleValue());
+        }
+        assertTrue(medians.containsKey("real-wan-random venation-zstd / venation"), medians::toString);
+        assertTrue(medians.get("delay-500/s-p50 no-loss") >= 80, "no message is faster than the round trip");
+    }
+
+    @Test
     void shouldSkipABridgeThatTheMachineCannotMeasure(@TempDir final Path directory)
             throws IOException, InterruptedException {
         final ProcessBuilder command =

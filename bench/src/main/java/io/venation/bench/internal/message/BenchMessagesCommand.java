@@ -12,6 +12,7 @@ import io.venation.nativehash.ProcessDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutionException;
@@ -40,6 +41,9 @@ import picocli.CommandLine.ParameterException;
             "  codec       packing, sealing and unpacking, with JMH",
             "  bridge-lan  a linked Aeron application, and Aeron Archive (Linux, root)",
             "  bridge-wan  the same at 100 Mbit/s, 80 ms and 0.1 %% loss",
+            "  real-lan    rate of --input, compressed, plain and in Kafka (Linux, root)",
+            "  real-wan    the same at 100 Mbit/s, 80 ms and 0.1 %% loss",
+            "  delay-wan   delay at --rates on that WAN, and without loss (Linux, root)",
             "",
             "To get Kafka, run this once in the checkout:",
             "  " + BenchMessagesCommand.KAFKA_BUILD
@@ -57,7 +61,10 @@ public final class BenchMessagesCommand extends RoundsCommand {
         GROWTH,
         CODEC,
         BRIDGE_LAN,
-        BRIDGE_WAN;
+        BRIDGE_WAN,
+        REAL_LAN,
+        REAL_WAN,
+        DELAY_WAN;
 
         @Override
         public String toString() {
@@ -70,7 +77,7 @@ public final class BenchMessagesCommand extends RoundsCommand {
             paramLabel = "PART",
             split = ",",
             defaultValue = "ipc,journal,replicated,round-trip,disk,idle,growth",
-            description = "Parts to run (default: all except codec, bridge-lan and bridge-wan).")
+            description = "Parts to run (default: those from ipc to growth).")
     private List<Part> parts;
 
     @Option(
@@ -86,7 +93,7 @@ public final class BenchMessagesCommand extends RoundsCommand {
             paramLabel = "N",
             defaultValue = "400",
             description =
-                    "Duration of a turn (default ${DEFAULT-VALUE} ms; replicated takes 2 times that, idle 10, the bridges 25).")
+                    "Duration of a turn (default ${DEFAULT-VALUE} ms; replicated takes 2 times that, idle, real and delay 10, the bridges 25).")
     private int millis;
 
     @Option(
@@ -94,7 +101,7 @@ public final class BenchMessagesCommand extends RoundsCommand {
             paramLabel = "SECONDS",
             defaultValue = "3",
             description =
-                    "Warm-up of a part (default ${DEFAULT-VALUE} s; round-trip takes up to 3 times that, the bridges 3, idle 5, replicated 15).")
+                    "Warm-up of a part (default ${DEFAULT-VALUE} s; round-trip takes up to 3 times that, the bridges 3, idle and delay 5, real 10, replicated 15).")
     private int warmUpSeconds;
 
     @Option(
@@ -118,6 +125,28 @@ public final class BenchMessagesCommand extends RoundsCommand {
             defaultValue = "100",
             description = "Streams of the part idle (default ${DEFAULT-VALUE}).")
     private int streamCount;
+
+    @Option(
+            names = "--input",
+            paramLabel = "FILE",
+            description =
+                    "Messages of the parts real and delay, one in each line. They repeat, so give 2 to 64 MiB (default: generated JSON).")
+    private Path input;
+
+    @Option(
+            names = "--rates",
+            paramLabel = "N",
+            split = ",",
+            defaultValue = "1000,10000",
+            description = "Messages per second of the part delay-wan (default ${DEFAULT-VALUE}).")
+    private List<Integer> rates;
+
+    @Option(
+            names = "--loss",
+            paramLabel = "PERCENT",
+            defaultValue = "0.1",
+            description = "Lost packets of the part delay-wan, in each direction (default ${DEFAULT-VALUE}).")
+    private double lossPercent;
 
     @Mixin
     private MtuOption mtu;
@@ -162,7 +191,7 @@ public final class BenchMessagesCommand extends RoundsCommand {
         if (kafkaLib == null && ClassPath.hasJar(KafkaCluster.defaultLib(), KafkaCluster.JAR_PREFIX)) {
             kafkaLib = KafkaCluster.defaultLib();
         }
-        if (kafkaLib == null && parts.contains(Part.REPLICATED)) {
+        if (kafkaLib == null && !Collections.disjoint(parts, List.of(Part.REPLICATED, Part.REAL_LAN, Part.REAL_WAN))) {
             Console.of(spec).error("this build has no Kafka. To get its rows, run in the checkout: " + KAFKA_BUILD);
         }
         output.line("%s, %s", Machine.describe(), Machine.kernels());
@@ -184,7 +213,13 @@ public final class BenchMessagesCommand extends RoundsCommand {
 
     private void measure(final Part part, final Plan plan)
             throws IOException, InterruptedException, ExecutionException, RunnerException {
+        final String file = input == null ? "" : input.toAbsolutePath().toString();
+        final BridgePath path = (part == Part.REAL_LAN ? BridgePath.LAN : BridgePath.WAN).named(part.toString());
         switch (part) {
+            case REAL_LAN, REAL_WAN ->
+                new RealRate(path, file, kafkaLib, kafkaBatchLength).measure(plan, output, Console.of(spec));
+            case DELAY_WAN ->
+                new SteadyDelay(path, file, rates, lossPercent / 100).measure(plan, output, Console.of(spec));
             case IPC -> IpcRate.measure(plan, output);
             case JOURNAL -> JournalRate.measure(plan, output);
             case REPLICATED ->
@@ -209,6 +244,11 @@ public final class BenchMessagesCommand extends RoundsCommand {
         require(!lengths.isEmpty() && !parts.isEmpty(), "--sizes and --parts need at least one value");
         lengths.forEach(
                 length -> requireRange("--sizes", length, Payload.MIN_LENGTH, MessageLimits.DEFAULT_MAX_LENGTH));
+        rates.forEach(rate -> requireRange("--rates", rate, 1, 100_000));
+        require(lossPercent >= 0 && lossPercent <= 20, "--loss=" + lossPercent + ": must be 0..20");
+        require(
+                input == null || (Files.isRegularFile(input) && Files.size(input) <= Lines.FILE_LIMIT),
+                "--input=" + input + ": must be a file of up to 64 MiB");
         requireRange("--rounds", rounds, 1, 1_000);
         requireRange("--millis", millis, 1, 60_000);
         requireRange("--warm-up", warmUpSeconds, 0, 600);

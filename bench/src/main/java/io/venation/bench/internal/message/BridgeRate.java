@@ -1,7 +1,6 @@
 package io.venation.bench.internal.message;
 
 import io.venation.bench.internal.measure.BenchOutput;
-import io.venation.bench.internal.measure.ClassCaches;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.ProcessorTimes;
 import io.venation.bench.internal.measure.Rounds;
@@ -14,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -60,16 +58,10 @@ final class BridgeRate {
 
     /** Prints the figures, or why this machine cannot measure them. */
     void measure(final BenchOutput output, final Console console) throws IOException, InterruptedException {
-        final String cause = unavailabilityCause();
-        if (cause != null) {
-            console.error("skipped " + path.name() + ": " + cause);
+        final Path emulator = path.prepare(plan.folder(), unavailabilityCause(), console);
+        if (emulator == null) {
             return;
         }
-        final String launcher = System.getProperty("venation.launcher");
-        if (launcher != null) {
-            ClassCaches.await(console, List.of(Path.of(launcher)));
-        }
-        final Path emulator = EmulatedLine.compile(plan.folder());
         Rounds.run(0, plan.rounds(), round -> {
             turn(RatioTable.VENATION, emulator, round + 1);
             turn(ARCHIVE, emulator, round + 1);
@@ -78,9 +70,8 @@ final class BridgeRate {
     }
 
     private String unavailabilityCause() throws IOException {
-        final String cause = path.unavailabilityCause();
-        if (cause != null) {
-            return cause;
+        if (path.unavailabilityCause() != null) {
+            return null; // the path reports it
         }
         final long diskBytes = (warmUpCountLimit + countLimit) * STORED_LENGTH + SPARE_BYTES;
         if (Files.getFileStore(plan.folder()).getUsableSpace() < diskBytes) {

@@ -57,7 +57,7 @@ final class KafkaCluster implements AutoCloseable {
         return "Kafka " + version + ": two brokers, acks=all, batch.size=" + batchLength + ", no TLS, no fsync";
     }
 
-    private static String program(final String name) {
+    static String program(final String name) {
         return ClassPath.of(KafkaCluster.class)
                 .getParent()
                 .resolveSibling("src/kafka/java")
@@ -66,11 +66,16 @@ final class KafkaCluster implements AutoCloseable {
     }
 
     private void launch(final Path lib, final String source, final String... arguments) throws IOException {
+        processes.startCommand(command(lib, source, arguments));
+    }
+
+    /** Returns the command that runs a {@link #program}. */
+    static List<String> command(final Path lib, final String source, final String... arguments) {
         final List<String> command =
                 ClassPath.command(List.of(System.getProperty("java.class.path"), lib + "/*"), source, arguments);
         // the heap of Kafka's own start script
         command.addAll(1, List.of("-Xms1g", "-Xmx1g", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error"));
-        processes.startCommand(command);
+        return command;
     }
 
     /** Calls {@link MessageLog#turn} in the client. */

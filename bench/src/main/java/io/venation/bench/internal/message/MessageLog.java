@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
 public abstract class MessageLog implements AutoCloseable {
     private long writtenCount;
     private long readCount;
-    private Payload payload;
+    private Content payload;
 
     /** Appends the whole buffer, and waits under back-pressure. */
     protected abstract void append(DirectBuffer message);
@@ -36,7 +36,14 @@ public abstract class MessageLog implements AutoCloseable {
      */
     public final double turn(final int length, final long durationNs, final long byteLimit)
             throws IOException, InterruptedException, ExecutionException {
-        payload = new Payload(length);
+        return turn(new Payload(length), durationNs, byteLimit);
+    }
+
+    /** Does the same with any messages. */
+    public final double turn(final Content content, final long durationNs, final long byteLimit)
+            throws IOException, InterruptedException, ExecutionException {
+        payload = content;
+        final int length = content.meanLength();
         final long firstNumber = writtenCount;
         final long limit = firstNumber + Math.ceilDiv(byteLimit, length);
         final int batch = batch(length);
@@ -63,12 +70,12 @@ public abstract class MessageLog implements AutoCloseable {
     }
 
     /** Appends one message, without waiting for its acknowledgement. {@link #readBack} checks it. */
-    final void appendNext(final Payload content) {
+    final void appendNext(final Content content) {
         payload = content;
         appendUpTo(writtenCount + 1);
     }
 
-    final long count() {
+    protected final long count() {
         return writtenCount;
     }
 

@@ -11,7 +11,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Makes and checks messages of one length: a number, fixed random bytes, and the complement of the number. One thread. Allocates nothing
  * for a message.
  */
-public final class Payload {
+public final class Payload implements Content {
     static final int MIN_LENGTH = 2 * Long.BYTES;
     /** The length for measurements that have only one. */
     static final int TYPICAL_LENGTH = 100;
@@ -28,14 +28,19 @@ public final class Payload {
         tailOffset = length - Long.BYTES;
     }
 
-    /** Returns a message. All calls return the same buffer. */
+    @Override
+    public int meanLength() {
+        return message.capacity();
+    }
+
+    @Override
     public DirectBuffer numbered(final long number) {
         message.putLong(0, number);
         message.putLong(tailOffset, ~number);
         return message;
     }
 
-    /** Checks every byte of a message. */
+    @Override
     public void check(final long number, final DirectBuffer buffer, final int offset, final int length) {
         compare(number, buffer, offset, length, Long.BYTES);
     }

@@ -15,6 +15,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
@@ -58,10 +59,20 @@ public final class EmulatedLine implements AutoCloseable {
             await(out, text);
         }
 
+        /** Waits until the process has printed so many lines on standard output, and returns them. */
+        public List<String> awaitLines(final int count) throws IOException, InterruptedException {
+            await(out, text -> text.chars().filter(c -> c == '\n').count() >= count);
+            return Files.readAllLines(out).subList(0, count);
+        }
+
         private void await(final Path file, final String text) throws IOException, InterruptedException {
-            while (!Files.readString(file).contains(text)) {
-                if (process.waitFor(POLL_MS, TimeUnit.MILLISECONDS)
-                        && !Files.readString(file).contains(text)) {
+            await(file, all -> all.contains(text));
+        }
+
+        private void await(final Path file, final Predicate<String> condition)
+                throws IOException, InterruptedException {
+            while (!condition.test(Files.readString(file))) {
+                if (process.waitFor(POLL_MS, TimeUnit.MILLISECONDS) && !condition.test(Files.readString(file))) {
                     throw failure();
                 }
                 Interruption.require();
@@ -298,7 +309,7 @@ public final class EmulatedLine implements AutoCloseable {
     }
 
     /** Sets the congestion control of new TCP connections from a site: {@code bbr} or {@code cubic}. */
-    void setCongestionControl(final Site site, final String name) throws IOException, InterruptedException {
+    public void setCongestionControl(final Site site, final String name) throws IOException, InterruptedException {
         // The sysctl of a namespace accepts only the algorithms that the host allows to all users.
         run(site, "ip", "route", "change", "10.77.0.0/24", "dev", "line", "src", site.address(), "congctl", name);
     }

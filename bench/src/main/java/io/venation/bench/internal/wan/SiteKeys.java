@@ -11,6 +11,9 @@ public final class SiteKeys {
     /** The name of the journal that a site may copy. */
     public static final String STREAM = "journal-a";
 
+    /** The name of a second one. */
+    public static final String OTHER_STREAM = "journal-b";
+
     private final Path folder;
 
     /**
@@ -20,8 +23,8 @@ public final class SiteKeys {
      */
     public SiteKeys(final Path folder, final boolean mayPromote) throws IOException {
         this.folder = folder;
-        final String permissions =
-                "send:" + folder + ",store-read,read:" + STREAM + (mayPromote ? ",promote:" + STREAM : "");
+        final String permissions = "send:" + folder + ",store-read,read:" + STREAM + ",read:" + OTHER_STREAM
+                + (mayPromote ? ",promote:" + STREAM : "");
         trust(Site.A, Site.B, permissions);
         trust(Site.B, Site.A, permissions);
     }
