@@ -274,6 +274,16 @@ final class LinkPathTest extends LinkSites {
     }
 
     @Test
+    @Tag("slow")
+    void shouldNameUdpIfDataIsLostAndTcpIsForbidden() throws Exception {
+        startSource(TcpFallback.AUTO);
+        gateway.dataLimit = 0;
+        startSink("sink", TcpFallback.NEVER);
+        Turns.until(() -> !sinkLog.isEmpty(), agents.toArray(Agent[]::new));
+        assertTrue(sinkLog.getFirst().contains("Allow UDP port"), sinkLog::toString);
+    }
+
+    @Test
     void shouldCheckAWorkingPath() throws Exception {
         startSource(TcpFallback.AUTO);
         gateway.mtuToServer = 1_420;

@@ -23,6 +23,8 @@ final class PathProbes implements PathMonitor.Probes {
 
     private static final int BATCH_PROBE_LENGTH = 1_000;
     private static final int BATCH_MISS_LIMIT = 4;
+    /** A stall that continues is reported again within so many rounds. */
+    private static final int STUCK_ROUNDS = 10;
     /** Selects the last three checks in a history. */
     private static final int RECENT_CHECKS = 0b111;
 
@@ -55,6 +57,9 @@ final class PathProbes implements PathMonitor.Probes {
     private int arrivedLength;
     private int reportedLength;
     private int reportedRound;
+
+    /** Before this round, the path counts as blocked, because it has lost data and has no step left. */
+    private int stuckRound;
 
     private long sampledNs;
     private int sentSampleCount;
@@ -117,6 +122,7 @@ final class PathProbes implements PathMonitor.Probes {
             final boolean usesBatches = (batchHistory & RECENT_CHECKS) != 0 && !losesBatches();
             if (!ladder.onStall(usesBatches, (lengthHistory & RECENT_CHECKS) != 0, path.mayUseTcp(), nowNs)) {
                 warnings.warn(PathWarnings.Fault.LOST_DATA_WITHOUT_TCP);
+                stuckRound = monitor.round() + STUCK_ROUNDS;
             } else if (ladder.step() == PathLadder.Step.SINGLE_DATAGRAMS) {
                 warnings.warn(PathWarnings.Fault.LOST_BATCHES);
             }
@@ -317,8 +323,12 @@ final class PathProbes implements PathMonitor.Probes {
     }
 
     private void report(final long nowNs) {
-        final UdpState udp = ladder.step() == PathLadder.Step.TCP ? UdpState.BLOCKED : monitor.state();
-        path.decide(udp, usedMtu(), ladder.step() == PathLadder.Step.BATCHES && !losesBatches());
+        final boolean isStuck = monitor.round() < stuckRound;
+        final UdpState udp = isStuck ? UdpState.BLOCKED : monitor.state();
+        path.decide(
+                ladder.step() == PathLadder.Step.TCP ? UdpState.BLOCKED : monitor.state(),
+                usedMtu(),
+                ladder.step() == PathLadder.Step.BATCHES && !losesBatches());
         if (path.usesTcp() && !path.mustUseTcp()) {
             warnings.warn(
                     monitor.state() == UdpState.WORKS ? PathWarnings.Fault.LOST_DATA : PathWarnings.Fault.BLOCKED);
@@ -328,7 +338,7 @@ final class PathProbes implements PathMonitor.Probes {
         path.state(new PathState(
                 path.usesTcp() || (peerFlags & PathLayout.USES_TCP) != 0,
                 udp,
-                monitor.isAnswering(path.usesTcp(), nowNs),
+                !isStuck && monitor.isAnswering(path.usesTcp(), nowNs),
                 isSearching() || (peerFlags & PathLayout.IS_SEARCHING) != 0,
                 losesBatches() || (peerFlags & PathLayout.LOSES_BATCHES) != 0,
                 sendMtu(),
