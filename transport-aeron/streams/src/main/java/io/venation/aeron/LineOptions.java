@@ -23,7 +23,7 @@ public record LineOptions(long bytesPerSecond, int parity) {
     /** The rate of a stream that only its line limits. */
     public static final long NO_LIMIT = Long.MAX_VALUE;
 
-    /** The parity of a stream that chooses its strength from the measured loss. Its property is {@code auto}. */
+    /** The parity of a stream that has it only while a WAN loses packets and has spare capacity. Its property is {@code auto}. */
     public static final int PARITY_AUTO = Integer.MAX_VALUE;
 
     private static final long RATE_MINIMUM = 1_000;
@@ -45,7 +45,7 @@ public record LineOptions(long bytesPerSecond, int parity) {
     }
 
     /**
-     * Returns the settings of the system properties. The default is no limit and no parity.
+     * Returns the settings of the system properties. The default is no limit and {@link #PARITY_AUTO}.
      *
      * @return the settings.
      * @throws IllegalArgumentException if a property is out of range.
@@ -53,7 +53,7 @@ public record LineOptions(long bytesPerSecond, int parity) {
     public static LineOptions ofProperties() {
         return new LineOptions(
                 SystemUtil.getSizeAsLong(RATE_PROPERTY, NO_LIMIT),
-                "auto".equalsIgnoreCase(System.getProperty(PARITY_PROPERTY))
+                "auto".equalsIgnoreCase(System.getProperty(PARITY_PROPERTY, "auto"))
                         ? PARITY_AUTO
                         : SystemUtil.getSizeAsInt(PARITY_PROPERTY, 0));
     }

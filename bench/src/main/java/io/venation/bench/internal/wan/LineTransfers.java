@@ -209,9 +209,7 @@ final class LineTransfers {
             final String sink = disk.path().resolve("journal-b").toString();
             final List<String> words = new ArrayList<>(List.of(
                     "link", "source", isOpen ? "--open" : siteKeys.option(Site.A), source, "--listen", address));
-            if (!parity.equals("0")) {
-                words.add("--parity=" + parity);
-            }
+            words.add("--parity=" + parity);
             line.startVenation(Site.A, words.toArray(String[]::new)).awaitGreeting("until interrupted");
             line.startVenation(Site.B, "link", "sink", isOpen ? "--open" : siteKeys.option(Site.B), address, sink)
                     .awaitGreeting("until interrupted");

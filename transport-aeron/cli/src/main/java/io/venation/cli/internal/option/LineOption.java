@@ -25,8 +25,9 @@ public final class LineOption {
     @Option(
             names = "--parity",
             paramLabel = "N",
-            description = "Send one more datagram for N datagrams, 1 to 64, so that the receiver can rebuild a lost one"
-                    + " without a round trip. auto chooses N from the measured loss (default: none).")
+            description =
+                    "Send one more datagram for N datagrams, 1 to 64, so that the receiver can rebuild a lost one"
+                            + " without a round trip. auto (default) chooses N while a WAN loses packets and has spare capacity; 0 is none.")
     void parity(final String value) {
         try {
             // As a short, no number can be the value of auto.

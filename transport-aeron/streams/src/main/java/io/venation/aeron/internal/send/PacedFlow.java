@@ -76,6 +76,9 @@ final class PacedFlow extends UnicastFlowControl {
     /** Null if the options fix the parity. */
     private ParityStrength strength;
 
+    /** When the first datagram of the parity's group has left. */
+    private long groupNs;
+
     private boolean acceptsShortParity;
     private boolean fillsDatagrams;
     /** Another publication can copy the MTU of one with a tag, so Aeron must keep the true value. */
@@ -210,8 +213,7 @@ final class PacedFlow extends UnicastFlowControl {
                 length >= LineReport.END ? message.getInt(LineReport.FEATURES_OFFSET, ByteOrder.LITTLE_ENDIAN) : 0,
                 rate.roundTripNs(),
                 rate.bandwidth());
-        final int groupLength = strength == null ? options.parity() : strength.groupLength(newCount, repairCount);
-        setParity(usesTcp() ? 0 : groupLength);
+        setParity(usesTcp() ? 0 : groupLength(nowNs));
         arrivedPosition = Math.max(
                 arrivedPosition,
                 position(
@@ -232,10 +234,19 @@ final class PacedFlow extends UnicastFlowControl {
                 repairedBytes * 1_000_000 / Math.max(1, arrivedPosition + repairedBytes));
     }
 
+    private int groupLength(final long nowNs) {
+        if (strength == null) {
+            return options.parity();
+        }
+        final int groupLength = strength.groupLength(newCount, repairCount);
+        // Long parity exceeds the MTU, which a user of release 0.1.0 has not asked for.
+        return strength.isUseful(sentBytes, rate.roundTripNs(), nowNs) && acceptsShortParity ? groupLength : 0;
+    }
+
     void beginPacing(final long nowNs) {
         beginRate(nowNs);
         repairs = new RepairQueue();
-        strength = options.parity() == LineOptions.PARITY_AUTO ? new ParityStrength() : null;
+        strength = options.parity() == LineOptions.PARITY_AUTO ? new ParityStrength(nowNs) : null;
         omittedBytesAt = new long[PART_COUNT];
     }
 
@@ -295,6 +306,9 @@ final class PacedFlow extends UnicastFlowControl {
     void onAdded(final long position, final int spanLength, final int count, final int omittedLength) {
         omittedBytes += omittedLength;
         newCount += count;
+        if (strength != null && parity != null && parity.isEmpty()) {
+            groupNs = clock.nanoTime();
+        }
         addedPosition = position;
         for (int i = 0; i < count; i++) {
             addedPosition += spanLength;
@@ -360,8 +374,8 @@ final class PacedFlow extends UnicastFlowControl {
             return senderLimit;
         }
         // If there is room for the next datagram, none waits.
-        if (parity != null && !parity.isEmpty() && senderLimit - senderPosition >= mtu) {
-            output.addParity(this);
+        if (senderLimit - senderPosition >= mtu) {
+            onDrained(nowNs);
         }
         final int budget = repair(rate.budget(nowNs));
         output.flush(this);
@@ -372,6 +386,17 @@ final class PacedFlow extends UnicastFlowControl {
                         senderPosition,
                         senderPosition + (budget > 0 ? Math.max(budget, mtu) : 0)) // a datagram can exceed any budget
                 : senderPosition;
+    }
+
+    private void onDrained(final long nowNs) {
+        if (strength != null) {
+            strength.onDrained(nowNs);
+        }
+        if (parity != null
+                && !parity.isEmpty()
+                && (strength == null || nowNs - groupNs >= ParityStrength.waitNs(rate.roundTripNs()))) {
+            output.addParity(this);
+        }
     }
 
     /** Sends repairs, and returns the rest of the budget. */

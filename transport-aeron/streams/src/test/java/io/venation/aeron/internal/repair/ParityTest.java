@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -127,7 +129,7 @@ final class ParityTest {
     @ParameterizedTest
     @CsvSource({"0, 0", "1, 64", "10, 10", "100, 4", "3000, 4"})
     void shouldChooseTheStrengthFromTheLoss(final int lostInTenThousand, final int groupLength) {
-        final ParityStrength strength = new ParityStrength();
+        final ParityStrength strength = new ParityStrength(0);
         long count = 0;
         long lostCount = 0;
         for (int report = 0; report < 20; report++) {
@@ -166,5 +168,25 @@ final class ParityTest {
             rebuiltCount += rebuilt > 0 ? 1 : 0;
         }
         assertTrue(rebuiltCount > 1_000, "rebuilt: " + rebuiltCount);
+    }
+
+    @Test
+    void shouldBeUsefulOnlyOnALongLineWithSpareCapacity() {
+        final long ms = 1_000_000;
+        final ParityStrength strength = new ParityStrength(0);
+        assertEquals(
+                List.of(true, false), List.of(strength.isUseful(0, 80 * ms, ms), strength.isUseful(0, ms, 2 * ms)));
+        final List<Integer> useless = new ArrayList<>();
+        long sentBytes = 0;
+        for (int second = 1; second < 20; second++) {
+            sentBytes += second == 12 ? 30_000_000 : 1_000_000;
+            if (second != 3) {
+                strength.onDrained(1_000 * ms * second);
+            }
+            if (!strength.isUseful(sentBytes, 80 * ms, 1_000 * ms * second)) {
+                useless.add(second);
+            }
+        }
+        assertEquals(List.of(3, 4, 5, 12, 13, 14), useless);
     }
 }

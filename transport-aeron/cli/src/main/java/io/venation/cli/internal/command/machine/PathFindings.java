@@ -192,7 +192,7 @@ record PathFindings(InetSocketAddress server, String ownId) {
                 : Finding.warning(
                         "loss",
                         evidence,
-                        "Repairs delay messages. Use --parity auto at the end that sends the frames.",
+                        "Repairs delay messages, and lower the rate. Check the devices on the way.",
                         null);
     }
 
