@@ -40,12 +40,15 @@ final class BenchMessagesTest {
                 "--lone=10",
                 "--json",
                 "--dir=" + directory));
-        assertEquals(15, rows.size());
+        assertEquals(21, rows.size());
         assertEquals(
                 List.of(
                         "ipc venation",
                         "ipc raw",
                         "ipc venation / raw",
+                        "ipc-exclusive venation-exclusive",
+                        "ipc-exclusive raw",
+                        "ipc-exclusive venation-exclusive / raw",
                         "journal venation",
                         "journal peer:chronicle-queue",
                         "journal venation / peer:chronicle-queue",

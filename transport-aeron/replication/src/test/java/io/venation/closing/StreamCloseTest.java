@@ -4,6 +4,7 @@ import io.aeron.Aeron;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.aeron.EncryptedReceiver;
 import io.venation.aeron.EncryptedSender;
+import io.venation.aeron.ExclusiveMessagePublication;
 import io.venation.aeron.FrameBatch;
 import io.venation.aeron.FramePublication;
 import io.venation.aeron.FrameSubscription;
@@ -46,6 +47,7 @@ final class StreamCloseTest extends CloseContract {
                                 MessagePublication.class,
                                 scene -> messages(scene, plane(scene), scene::subject, scene::owner))
                         .failingWith(scene -> plane(scene).addMessagePublication(IPC + "?term-length=3", 1)),
+                Subject.of(ExclusiveMessagePublication.class, scene -> exclusive(scene, plane(scene), scene::subject)),
                 Subject.of(
                                 MessageSubscription.class,
                                 scene -> messages(scene, plane(scene), scene::owner, scene::subject))
@@ -92,6 +94,7 @@ final class StreamCloseTest extends CloseContract {
 
     private static void allStreams(final Scene scene, final LatticePlane plane) throws Exception {
         messages(scene, plane, _ -> {}, _ -> {});
+        exclusive(scene, plane, _ -> {});
         frames(scene, plane, _ -> {}, _ -> {});
         scene.thread(plane::doWork, plane.metrics()::read, plane::isClosed);
     }
@@ -113,6 +116,19 @@ final class StreamCloseTest extends CloseContract {
         subscribing.accept(in);
         publishing.accept(out);
         exchange(scene, out, in);
+    }
+
+    private static void exclusive(final Scene scene, final LatticePlane plane, final Consumer<AutoCloseable> publishing)
+            throws Exception {
+        final MessageSubscription in = plane.addMessageSubscription(IPC, 3);
+        final ExclusiveMessagePublication out = plane.addExclusiveMessagePublication(IPC, 3);
+        publishing.accept(out);
+        Turns.until(() -> out.offer(DATA, 0, 20_000) > 0);
+        scene.thread(
+                () -> out.offer(DATA, 0, SHORT_LENGTH),
+                out::flush,
+                out::isConnected,
+                () -> in.poll((_, _, _, _) -> {}, 9));
     }
 
     private static void exchange(final Scene scene, final MessagePublication out, final MessageSubscription in)

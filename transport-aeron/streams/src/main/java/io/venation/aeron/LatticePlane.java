@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
@@ -59,7 +60,7 @@ public final class LatticePlane implements AutoCloseable {
     final PlaneClient client;
     private final List<FramePublication> publications = new CopyOnWriteArrayList<>();
     private final List<FrameSubscription> subscriptions = new CopyOnWriteArrayList<>();
-    private final List<MessagePublication> messagePublications = new CopyOnWriteArrayList<>();
+    private final List<MessageOutlet> outlets = new CopyOnWriteArrayList<>();
     private final SendingThread sending;
     private final MessageTotals messageTotals = new MessageTotals();
     private final Metrics metrics;
@@ -229,14 +230,33 @@ public final class LatticePlane implements AutoCloseable {
      * @throws IllegalArgumentException as in {@link #addPublication}.
      */
     public synchronized MessagePublication addMessagePublication(final String channel, final int streamId) {
-        final MessagePublication messages = publish(
-                channel,
-                streamId,
-                (publication, counters) -> new MessagePublication(
-                        publication, sealer(), counters, messageTotals, context, sending, aeron, client));
-        messagePublications.removeIf(old -> old.isClosed() && isDrained(old));
-        messagePublications.add(messages);
-        return messages;
+        return publishMessages(channel, streamId, outlet -> new MessagePublication(outlet, sealer(), sending));
+    }
+
+    /**
+     * Opens a stream on which one thread sends messages, and flushes them.
+     *
+     * @param channel  as in {@link #addPublication}.
+     * @param streamId chosen by the application. The stream carries either messages or frames.
+     * @return the publication, for one thread.
+     * @throws IllegalArgumentException as in {@link #addPublication}.
+     */
+    public synchronized ExclusiveMessagePublication addExclusiveMessagePublication(
+            final String channel, final int streamId) {
+        return publishMessages(channel, streamId, outlet -> new ExclusiveMessagePublication(outlet, sealer()));
+    }
+
+    private <T extends AutoCloseable> T publishMessages(
+            final String channel, final int streamId, final Function<MessageOutlet, T> opener) {
+        outlets.removeIf(old -> old.publication.isClosed() && isDrained(old));
+        return publish(channel, streamId, (publication, counters) -> {
+            final MessageOutlet outlet =
+                    new MessageOutlet(publication, counters, messageTotals, context, aeron, client);
+            final T opened = opener.apply(outlet);
+            outlet.owner = opened;
+            outlets.add(outlet);
+            return opened;
+        });
     }
 
     private <T> T publish(
@@ -466,7 +486,7 @@ public final class LatticePlane implements AutoCloseable {
         try {
             CloseHelper.quietCloseAll(subscriptions);
             closeEach(publications);
-            closeEach(messagePublications);
+            closeEach(outlets.stream().map(outlet -> outlet.owner).toList());
             sending.close();
             awaitDrained();
             reportUnread();
@@ -498,12 +518,12 @@ public final class LatticePlane implements AutoCloseable {
     }
 
     private void reportUnread() {
-        for (final MessagePublication publication : messagePublications) {
-            if (driver != null && !isDrained(publication)) {
+        for (final MessageOutlet outlet : outlets) {
+            if (driver != null && !isDrained(outlet)) {
                 context.errorHandler()
                         .onError(
                                 new IllegalStateException(
-                                        "streamId=" + publication.streamId()
+                                        "streamId=" + outlet.publication.streamId()
                                                 + ": closed before a subscriber had all messages. If it was only slow, raise closeTimeoutNs"));
             }
         }
@@ -519,15 +539,15 @@ public final class LatticePlane implements AutoCloseable {
     private boolean isBusy() {
         return subscriptions.stream().anyMatch(stream -> stream.calls.isBusyElsewhere())
                 || publications.stream().anyMatch(stream -> stream.calls.isBusyElsewhere() || !isDrained(stream))
-                || !messagePublications.stream().allMatch(this::isDrained);
+                || outlets.stream().anyMatch(outlet -> !outlet.publication.isClosed() || !isDrained(outlet));
     }
 
     private boolean isDrained(final FramePublication publication) {
         return isDrained(publication.sessionId(), publication.streamId(), publication.endPosition());
     }
 
-    private boolean isDrained(final MessagePublication publication) {
-        return isDrained(publication.sessionId(), publication.streamId(), publication.closedPosition());
+    private boolean isDrained(final MessageOutlet outlet) {
+        return isDrained(outlet.publication.sessionId(), outlet.publication.streamId(), outlet.closedPosition());
     }
 
     private boolean isDrained(final int sessionId, final int streamId, final long position) {

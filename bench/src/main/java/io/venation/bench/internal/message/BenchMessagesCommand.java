@@ -39,6 +39,7 @@ import picocli.CommandLine.ParameterException;
             "  idle        memory and processor of many streams, and of one (Linux)",
             "  growth      opening, seeking and memory of a longer journal (Linux)",
             "  codec       packing, sealing and unpacking, with JMH",
+            "  ipc-delay   delay over IPC at 100,000 messages per second",
             "  bridge-lan  a linked Aeron application, and Aeron Archive (Linux, root)",
             "  bridge-wan  the same at 100 Mbit/s, 80 ms and 0.1 %% loss",
             "  real-lan    rate of --input, compressed, plain and in Kafka (Linux, root)",
@@ -60,6 +61,7 @@ public final class BenchMessagesCommand extends RoundsCommand {
         IDLE,
         GROWTH,
         CODEC,
+        IPC_DELAY,
         BRIDGE_LAN,
         BRIDGE_WAN,
         REAL_LAN,
@@ -155,7 +157,7 @@ public final class BenchMessagesCommand extends RoundsCommand {
             names = "--other-build",
             paramLabel = "DIR",
             description =
-                    "Also measure the round trip of a frame with the jars in this folder, the lib of another build.")
+                    "Also measure the round trip of a frame, and ipc-delay, with the jars in this folder, the lib of another build.")
     private Path otherLib;
 
     @Option(
@@ -229,6 +231,7 @@ public final class BenchMessagesCommand extends RoundsCommand {
                                 kafkaBatchLength)
                         .measure(plan, output);
             case ROUND_TRIP -> RoundTrip.measure(plan, output, otherLib);
+            case IPC_DELAY -> IpcDelay.measure(plan, output, otherLib);
             case DISK -> DiskUse.measure(plan, output, loneCount);
             case IDLE -> IdleStreams.measure(plan, output, streamCount);
             case GROWTH -> JournalGrowth.measure(plan, output);

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
 
 /** Prepares JVMs whose jars differ from those of this one. */
 public final class ClassPath {
@@ -32,6 +33,12 @@ public final class ClassPath {
             return files.map(file -> file.getFileName().toString())
                     .anyMatch(name -> name.startsWith(prefix) && name.endsWith(".jar"));
         }
+    }
+
+    /** Returns a command that runs a class of the benchmarks with the jars of another build, and with no class of this one's product. */
+    static List<String> ofOtherBuild(final Path lib, final Class<?> main, final String... arguments) {
+        return command(
+                List.of(lib + "/*", of(main).toString(), of(Histogram.class).toString()), main.getName(), arguments);
     }
 
     /** Returns a command with the options of this JVM, except those that name files of this build. */

@@ -6,6 +6,7 @@ import io.aeron.ExclusivePublication;
 import io.aeron.FragmentAssembler;
 import io.aeron.Subscription;
 import io.venation.aeron.ChannelProfile;
+import io.venation.aeron.ExclusiveMessagePublication;
 import io.venation.aeron.LatticePlane;
 import io.venation.aeron.MessagePublication;
 import io.venation.aeron.MessageSubscription;
@@ -16,6 +17,7 @@ import io.venation.bench.internal.stream.ThreadPair;
 import io.venation.bench.internal.stream.Throughput;
 import io.venation.cli.CommandFailure;
 import io.venation.message.MessageHandler;
+import io.venation.message.MessagePublisher;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +29,7 @@ import org.agrona.DirectBuffer;
 /** Compares the rate of verified messages over IPC with that of plain Aeron. Both use {@code offer} and {@code poll}. */
 final class IpcRate {
     private static final int POLL_LIMIT = 256;
+    private static final String EXCLUSIVE = "venation-exclusive";
 
     private IpcRate() {}
 
@@ -36,17 +39,19 @@ final class IpcRate {
         try (LatticePlane plane = LatticePlane.launch()) {
             try (ThreadPair threads = new ThreadPair()) {
                 for (final int length : plan.lengths()) {
-                    ways.add(new Verified(plane, ways.size() + 1, length));
+                    ways.add(new Verified(RatioTable.VENATION, plane, ways.size() + 1, length));
+                    ways.add(new Verified(EXCLUSIVE, plane, ways.size() + 1, length));
                     ways.add(new Raw(plane, ways.size() + 1, length));
                 }
                 plan.repeat(figures -> {
                             for (final Way way : ways) {
-                                figures.add(
-                                        "ipc",
-                                        way.length,
-                                        way.variant,
-                                        Throughput.burstPerSecond(threads, way, plan.turnNs()),
-                                        RatioTable.RATE);
+                                final double rate = Throughput.burstPerSecond(threads, way, plan.turnNs());
+                                if (!way.variant.equals(EXCLUSIVE)) {
+                                    figures.add("ipc", way.length, way.variant, rate, RatioTable.RATE);
+                                }
+                                if (!way.variant.equals(RatioTable.VENATION)) {
+                                    figures.add("ipc-exclusive", way.length, way.variant, rate, RatioTable.RATE);
+                                }
                             }
                         })
                         .print(output, "IPC, from one thread to another. Only Venation seals and verifies");
@@ -109,14 +114,26 @@ final class IpcRate {
 
     private static final class Verified extends Way {
         private final MessageSubscription subscription;
-        private final MessagePublication publication;
+        private final MessagePublisher publication;
         private final MessageHandler handler = (buffer, offset, count, _) -> check(buffer, offset, count);
 
-        Verified(final LatticePlane plane, final int streamId, final int length) {
-            super(RatioTable.VENATION, length);
+        Verified(final String variant, final LatticePlane plane, final int streamId, final int length) {
+            super(variant, length);
             subscription = plane.addMessageSubscription(AeronWays.IPC, streamId);
-            publication = plane.addMessagePublication(AeronWays.IPC, streamId);
-            Progress.await("a connection", publication::isConnected);
+            if (variant.equals(EXCLUSIVE)) {
+                final ExclusiveMessagePublication own = plane.addExclusiveMessagePublication(AeronWays.IPC, streamId);
+                publication = own;
+                Progress.await("a connection", own::isConnected);
+            } else {
+                final MessagePublication shared = plane.addMessagePublication(AeronWays.IPC, streamId);
+                publication = shared;
+                Progress.await("a connection", shared::isConnected);
+            }
+        }
+
+        @Override
+        public boolean flush() {
+            return !(publication instanceof final ExclusiveMessagePublication own) || own.flush() == 0;
         }
 
         @Override
@@ -131,7 +148,7 @@ final class IpcRate {
 
         @Override
         public void close() {
-            CloseHelper.closeAll(subscription, publication);
+            CloseHelper.closeAll(subscription, (AutoCloseable) publication);
         }
     }
 

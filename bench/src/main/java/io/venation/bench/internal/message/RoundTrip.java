@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
-import org.HdrHistogram.Histogram;
 
 /** Compares the round trip of a lone message with that of a frame with the same payload. Each variant has its own JVM. */
 final class RoundTrip {
@@ -23,12 +22,8 @@ final class RoundTrip {
                 processes.start(variant);
             }
             if (otherLib != null) {
-                // This class path has no class of the current product.
-                final List<String> classPath = List.of(
-                        otherLib + "/*",
-                        ClassPath.of(RoundTrip.class).toString(),
-                        ClassPath.of(Histogram.class).toString());
-                processes.startCommand(ClassPath.command(classPath, main, RoundTripProcess.FRAME));
+                processes.startCommand(
+                        ClassPath.ofOtherBuild(otherLib, RoundTripProcess.class, RoundTripProcess.FRAME));
                 variants.add("frame of other build");
             }
             for (int i = 0; i < variants.size(); i++) {

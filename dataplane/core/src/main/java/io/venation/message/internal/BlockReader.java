@@ -16,8 +16,8 @@ public final class BlockReader {
     private final BlockCodec codec;
     private final int maxLength;
     private final int entriesLimit;
-    private final BlockBuffer joined = new BlockBuffer();
-    private final BlockBuffer decompressed = new BlockBuffer();
+    private final MessageBuffer joined = new MessageBuffer();
+    private final MessageBuffer decompressed = new MessageBuffer();
 
     private int blockLength;
     private UnsafeBuffer entries;

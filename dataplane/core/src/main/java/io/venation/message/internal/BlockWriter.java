@@ -22,8 +22,8 @@ public final class BlockWriter {
 
     private final BlockCodec codec;
     private final int level;
-    private final BlockBuffer plain = new BlockBuffer();
-    private final BlockBuffer compressed = new BlockBuffer();
+    private final MessageBuffer plain = new MessageBuffer();
+    private final MessageBuffer compressed = new MessageBuffer();
 
     private int end = BlockLayout.HEADER_LENGTH;
     private int count;

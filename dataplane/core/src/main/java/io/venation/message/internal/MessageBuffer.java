@@ -4,8 +4,8 @@ import io.venation.internal.DirectMemory;
 import java.nio.ByteBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Holds direct memory that grows with the longest block. One thread at a time. */
-final class BlockBuffer {
+/** Holds direct memory that grows with the longest block or message. One thread at a time. */
+final class MessageBuffer {
     private static final int LEAST_LENGTH = 4_096;
 
     final UnsafeBuffer bytes = new UnsafeBuffer(0, 0);

@@ -88,19 +88,48 @@ public final class MessageEncoder {
             if (!addFragments(buffer, offset, length, MessageLayout.MAGIC | MessageLayout.FRAGMENT_FLAG)) {
                 return false;
             }
+            number++;
         } else {
-            if (cursor + MessageLayout.PREFIX_LENGTH + length > limit && !beginFrame(MessageLayout.MAGIC)) {
+            final int index = reserve(length);
+            if (index < 0) {
                 return false;
             }
-            frames.putShort(cursor, (short) length, LITTLE_ENDIAN);
-            frames.putBytes(cursor + MessageLayout.PREFIX_LENGTH, buffer, offset, length);
-            cursor += MessageLayout.PREFIX_LENGTH + length;
+            frames.putBytes(index, buffer, offset, length);
+            commit(length);
         }
-        number++;
         if (attached != MessageLayout.NO_POSITION) {
             position = attached;
         }
         return true;
+    }
+
+    /** Returns where the next whole message belongs in {@link #buffer()}, or -1 if the batch is full. Changes nothing. Not for blocks. */
+    int reserve(final int length) {
+        if (cursor + MessageLayout.PREFIX_LENGTH + length <= limit) {
+            return cursor + MessageLayout.PREFIX_LENGTH;
+        }
+        return frameCount == BATCH_LIMIT
+                ? -1
+                : frameOffset(frameCount) + MessageLayout.HEADER_LENGTH + MessageLayout.PREFIX_LENGTH;
+    }
+
+    /** Adds the message that the caller has written after {@link #reserve}. */
+    void commit(final int length) {
+        if (cursor + MessageLayout.PREFIX_LENGTH + length > limit) {
+            beginFrame(MessageLayout.MAGIC);
+        }
+        frames.putShort(cursor, (short) length, LITTLE_ENDIAN);
+        cursor += MessageLayout.PREFIX_LENGTH + length;
+        number++;
+    }
+
+    UnsafeBuffer buffer() {
+        return frames;
+    }
+
+    /** Returns about how many bytes the frames of the batch have. */
+    int length() {
+        return frameCount == 0 ? 0 : cursor - frameOffset(0);
     }
 
     /** A message counts as added only if the batch has room for all its frames. So a long one is compressed at once. */

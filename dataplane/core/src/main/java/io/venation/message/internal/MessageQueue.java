@@ -106,6 +106,11 @@ final class MessageQueue {
         return ring.head();
     }
 
+    /** Returns the bytes of the messages and claims in the ring. */
+    int length() {
+        return ring.length();
+    }
+
     /** Returns whether the queue has neither messages nor open claims. */
     boolean isEmpty() {
         return ring.isEmpty();

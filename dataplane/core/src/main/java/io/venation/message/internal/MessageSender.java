@@ -19,7 +19,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <ul>
  *   <li>The offering thread sends a lone message itself, which saves the hand-over to another thread. A message is lone if the stream
- *       has been idle for half as long as its last batch took. The offering thread also sends if the batch or the queue is full.
+ *       has been idle for half as long as its last batch took. The offering thread also sends a short batch that has waited longer
+ *       than it will take, and it sends if the batch or the queue is full.
  *   <li>Otherwise the sender becomes <i>scheduled</i>, and an agent calls {@link #doWork} until the queue is empty.
  * </ul>
  *
@@ -49,6 +50,11 @@ public final class MessageSender {
 
     /** A batch can take very long if its thread is preempted. */
     private static final long BURST_LIMIT_NS = 20_000;
+
+    /** A short batch costs about half of this, so the offers spend at most a third of their time on such batches. */
+    private static final long WAIT_NS_PER_BYTE = 8;
+    /** A longer batch waits for the agent, so that offers under load read no clock. */
+    private static final int WAITING_LIMIT = 8 * 1024;
 
     private final MessageEncoder encoder;
     private final MessageQueue queue;
@@ -86,6 +92,8 @@ public final class MessageSender {
     private int sealedCount;
     private int sentCount;
     private long packedTicket;
+    /** Bytes of the batch before the last direct message. Its thread reads this after the lock, because any recent value serves. */
+    private int earlierLength;
 
     /** Creates a sender. It runs {@code wakeAgent} on any thread after it has become {@linkplain #isScheduled scheduled}. */
     public MessageSender(
@@ -108,7 +116,7 @@ public final class MessageSender {
                 ticket = packDirectly(buffer, offset, length, position);
             }
             if (ticket > 0) {
-                dispatch();
+                dispatch(earlierLength);
                 return ticket;
             }
         }
@@ -132,11 +140,11 @@ public final class MessageSender {
             return 0;
         }
         try {
-            if (isClosed
-                    || readState() != 0
-                    || sentCount < sealedCount
-                    || !queue.isEmpty()
-                    || !encoder.add(buffer, offset, length, position)) {
+            if (isClosed || readState() != 0 || sentCount < sealedCount || !queue.isEmpty()) {
+                return 0;
+            }
+            earlierLength = encoder.length();
+            if (!encoder.add(buffer, offset, length, position)) {
                 return 0;
             }
             final long count = directCount.getPlain() + 1;
@@ -231,16 +239,18 @@ public final class MessageSender {
         } else {
             queue.abort(index);
         }
-        dispatch();
+        dispatch(isScheduled ? queue.length() : 0);
     }
 
-    private void dispatch() {
-        if (isScheduled) {
-            return;
-        }
-        if (options.sendsInOffer() && options.nanoClock().nanoTime() - burstEndNs >= 0 && tryLock()) {
+    /** Sends the batch if it has waited long enough for the bytes before the last message. Otherwise leaves it to the agent. */
+    private void dispatch(final int length) {
+        if (options.sendsInOffer()
+                && length <= WAITING_LIMIT
+                && options.nanoClock().nanoTime() - burstEndNs >= length * WAIT_NS_PER_BYTE
+                && !(isScheduled && isStalled)
+                && tryLock()) {
             sendAndUnlock();
-        } else {
+        } else if (!isScheduled) {
             schedule();
         }
     }

@@ -109,6 +109,11 @@ final class RecordRing {
         return positions.get(HEAD);
     }
 
+    int length() {
+        final long head = head();
+        return (int) ((positions.get(TAIL) & ~CLOSED) - head);
+    }
+
     boolean isEmpty() {
         return head() == (positions.get(TAIL) & ~CLOSED);
     }

@@ -1,0 +1,151 @@
+package io.venation.aeron;
+
+import io.aeron.Publication;
+import io.venation.aeron.internal.stream.StreamCalls;
+import io.venation.message.MessageClaim;
+import io.venation.message.MessagePublisher;
+import io.venation.message.internal.ExclusiveSender;
+import io.venation.message.internal.MessageEncoder;
+import io.venation.message.internal.StreamEnd;
+import io.venation.seal.FrameSealer;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.SystemEpochClock;
+
+/**
+ * Sends the messages of one thread, faster than a {@link MessagePublication}. It takes no lock and wakes no thread. So a message leaves only
+ * when 16 frames are full, or when the caller ends its burst with {@link #flush()}. Any {@link MessageSubscription} reads it.
+ *
+ * <p>The results are those of {@link MessagePublication}. Only one claim can be open, and no other message is accepted meanwhile.
+ *
+ * <p>One thread, but any thread may close it. Allocates nothing for a message.
+ */
+public final class ExclusiveMessagePublication implements MessagePublisher, AutoCloseable {
+    private final MessageOutlet outlet;
+    private final ExclusiveSender sender;
+    private final StreamCalls calls;
+    private final MessageClaim.Owner claims = this::end;
+
+    ExclusiveMessagePublication(final MessageOutlet outlet, final FrameSealer sealer) {
+        this.outlet = outlet;
+        sender = new ExclusiveSender(
+                new MessageEncoder(sealer, StreamEnd.empty(outlet.context.firstSequence())),
+                outlet,
+                maxMessageLength(),
+                SystemEpochClock.INSTANCE);
+        calls = new StreamCalls(outlet.client, this::release);
+    }
+
+    @Override
+    public long offer(final DirectBuffer buffer, final int offset, final int length) {
+        if (!calls.enter()) {
+            return Publication.CLOSED;
+        }
+        try {
+            return sender.offer(buffer, offset, length);
+        } finally {
+            calls.leave();
+        }
+    }
+
+    @Override
+    public long tryClaim(final int length, final MessageClaim claim) {
+        if (!calls.enter()) {
+            return Publication.CLOSED;
+        }
+        try {
+            return sender.tryClaim(length, claim, claims);
+        } finally {
+            calls.leave();
+        }
+    }
+
+    private void end(final int length, final boolean isCommitted) {
+        if (calls.enter()) { // otherwise close() has reported the open claim
+            try {
+                sender.end(length, isCommitted);
+            } finally {
+                calls.leave();
+            }
+        }
+    }
+
+    /**
+     * Sends the accepted messages. Call this method after each burst, or in each duty cycle. It is cheap if none waits.
+     *
+     * @return 0 if all have left. Otherwise a negative code, as for an offer: the messages stay accepted, so flush again later.
+     * @throws IllegalStateException if a claim is open.
+     */
+    public long flush() {
+        if (!calls.enter()) {
+            return Publication.CLOSED;
+        }
+        try {
+            if (sender.flush()) {
+                return 0;
+            }
+            final long state = outlet.state();
+            return state < 0 ? state : Publication.BACK_PRESSURED;
+        } finally {
+            calls.leave();
+        }
+    }
+
+    @Override
+    public int maxMessageLength() {
+        return outlet.context.messageLimits().maxLength();
+    }
+
+    /** Returns whether a subscriber is connected. */
+    public boolean isConnected() {
+        return outlet.isConnected();
+    }
+
+    /** Returns true after {@link #close()}, or if Aeron has closed the stream. */
+    public boolean isClosed() {
+        return calls.isClosed() || outlet.publication.isClosed();
+    }
+
+    /** Returns the caller's URI with the parameters that the profile has added. */
+    public String channel() {
+        return outlet.publication.channel();
+    }
+
+    /** Returns Aeron's stream id. */
+    public int streamId() {
+        return outlet.publication.streamId();
+    }
+
+    /** Returns the id of this publication's Aeron session, which handlers find in the header. */
+    public int sessionId() {
+        return outlet.publication.sessionId();
+    }
+
+    /** Returns the live counters of the frames. */
+    public PublicationCounters counters() {
+        return outlet.counters;
+    }
+
+    /**
+     * Sends the accepted messages, and closes the stream. Closing twice has no effect. If another thread is inside a call, that call does both.
+     *
+     * @throws IllegalStateException if messages stay unsent, as in {@link MessagePublication#close()}. The stream is closed in this case too.
+     */
+    @Override
+    public void close() {
+        calls.close();
+    }
+
+    private void release() {
+        final boolean isComplete;
+        try {
+            outlet.drain(() -> !sender.isEmpty() && !sender.hasClaim(), sender::flush);
+        } finally {
+            isComplete = sender.isEmpty() && !sender.hasClaim();
+            sender.close();
+            outlet.close();
+        }
+        if (!isComplete) {
+            throw outlet.unsent();
+        }
+    }
+}
