@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.concurrent.locks.LockSupport;
 import io.venation.MemoryFolder;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
@@ -50,7 +51,7 @@ final class CompressionTest {
         long ticket;
         while ((ticket = writer.offer(message, 0, message.capacity(), position)) < 0) {
             assertFalse(writer.isClosed());
-            Thread.yield();
+            LockSupport.parkNanos(1);
         }
         return ticket;
     }

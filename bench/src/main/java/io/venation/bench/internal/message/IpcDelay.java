@@ -65,7 +65,7 @@ final class IpcDelay {
             final MessageSubscription in = plane.addMessageSubscription("aeron:ipc", 1);
             final MessagePublication out = plane.addMessagePublication("aeron:ipc", 1);
             while (!out.isConnected() || !in.isConnected()) {
-                Thread.yield();
+                Thread.onSpinWait();
             }
             Requests.serve(request -> {
                 final Histogram delays = turn(out, in, Long.parseLong(request));

@@ -43,7 +43,7 @@ final class KafkaSites {
                 KafkaCluster.command(
                         lib,
                         KafkaCluster.program("KafkaBroker.java"),
-                        Integer.toString(site.ordinal()),
+                        site == Site.A ? "0" : "1",
                         address(site),
                         Site.A.address() + ":9093",
                         folder.resolve("broker-" + site).toString()));

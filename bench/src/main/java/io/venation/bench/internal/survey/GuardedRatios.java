@@ -11,6 +11,7 @@ import io.venation.bench.internal.measure.Figure;
 import io.venation.bench.internal.measure.Figures;
 import io.venation.bench.internal.message.CodecBenchmark;
 import io.venation.bench.internal.message.PlainPacking;
+import io.venation.bench.internal.message.SenderLoop;
 import io.venation.bench.internal.stream.AeronWays;
 import io.venation.bench.internal.stream.PingPong;
 import io.venation.bench.internal.stream.RingWay;
@@ -66,14 +67,28 @@ final class GuardedRatios {
         return ratios;
     }
 
-    /** Compares the message codec with a plain loop that does the same work. */
+    /** Compares the message codec, the exclusive sender and the compression with loops that do only their unavoidable work. */
     static Map<String, double[]> codec(final boolean isLong) throws IOException, InterruptedException {
         final CodecBenchmark codec = new CodecBenchmark();
         codec.length = PlainPacking.LENGTH;
         codec.prepare();
-        final Map<String, Runnable> calls = Map.of("codec", codec::batch, "plain", new PlainPacking());
+        final Map<String, Runnable> calls = Map.of(
+                "codec",
+                codec::batch,
+                "plain",
+                new PlainPacking(),
+                "exclusive",
+                SenderLoop.exclusive(),
+                "blocks",
+                SenderLoop.compressed(),
+                "zstd",
+                SenderLoop.zstandard());
         final Figures<String> speeds = speeds(calls, 2 * WARM_UP_SLICES, isLong);
-        return Map.of("message codec / plain loop", ratio(speeds.get("codec"), speeds.get("plain")));
+        final Map<String, double[]> ratios = new LinkedHashMap<>();
+        ratios.put("message codec / plain loop", ratio(speeds.get("codec"), speeds.get("plain")));
+        ratios.put("exclusive sender / plain loop", ratio(speeds.get("exclusive"), speeds.get("plain")));
+        ratios.put("compressed blocks / zstd", ratio(speeds.get("blocks"), speeds.get("zstd")));
+        return ratios;
     }
 
     /** Warms up, and returns the best speed of each call in each round. */

@@ -39,7 +39,9 @@ final class GuardTest {
                 "ring sealed / raw + seal",
                 "ipc sealed / raw + seal",
                 "ping-pong ipc raw + seal / sealed",
-                "message codec / plain loop"
+                "message codec / plain loop",
+                "exclusive sender / plain loop",
+                "compressed blocks / zstd"
             })
     void shouldFailADoubledCostOnAnUnknownProcessor(final String name) throws Exception {
         assertFalse(passes(name, DOUBLED, DOUBLED));

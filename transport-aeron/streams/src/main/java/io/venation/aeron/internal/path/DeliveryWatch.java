@@ -1,5 +1,6 @@
 package io.venation.aeron.internal.path;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -15,7 +16,7 @@ final class DeliveryWatch {
 
     private volatile int arrivedLength;
     /** Counts the datagrams that were longer than {@link #arrivedLength} when they left. */
-    private volatile int longerCount;
+    private final AtomicInteger longerCount = new AtomicInteger();
 
     private int takenCount;
     private int round;
@@ -27,13 +28,13 @@ final class DeliveryWatch {
 
     void onSent(final int length) {
         if (length > arrivedLength) {
-            longerCount = longerCount + 1;
+            longerCount.incrementAndGet();
         }
     }
 
     /** Records that the probes of a round leave. */
     void onRound(final int number) {
-        final int count = longerCount;
+        final int count = longerCount.get();
         round = number;
         roundCount = count - takenCount;
         takenCount = count;
@@ -51,7 +52,7 @@ final class DeliveryWatch {
             return false;
         }
         arrivedLength = longestLength;
-        takenCount = longerCount;
+        takenCount = longerCount.get();
         lostCount = 0;
         firstNs = nowNs;
         return isLost;
