@@ -1,7 +1,7 @@
 package io.venation.aeron.internal.path;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Notices that a path loses all data above some length, which can be 0. The peer reports the longest datagram of data that has arrived in
