@@ -82,7 +82,7 @@ final class JournalSender implements AutoCloseable {
             endAtMissing(sinkDurable);
             return 0;
         }
-        lane.requireCapablePeer(output.slot(0), output.stride(), count);
+        lane.requireCapablePeer(); // the journal raises its format before it has a block
         if (deduplicates) {
             announce(output, count);
         }

@@ -12,7 +12,6 @@ import io.venation.codec.link.FollowResult;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.frame.PrintableText;
-import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalGap;
 import io.venation.journal.JournalReader;
@@ -29,7 +28,6 @@ import io.venation.link.internal.wire.Lane;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.RepairExchange;
 import io.venation.link.internal.wire.StallWatch;
-import io.venation.message.internal.MessageLayout;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.session.SessionException;
@@ -204,20 +202,14 @@ final class SourceLane extends Lane {
 
     /** Throws if the sink would misread the stream. */
     void requireCapablePeer() {
+        if (!hasEpochs() && control.hasBlocks()) {
+            throw tooOld("copy the compressed messages of the stream " + PrintableText.of(stream.name));
+        }
         if (hasOldPeer() && control.content() == StreamContent.MESSAGES) {
             throw tooOld("copy the messages of the stream " + PrintableText.of(stream.name));
         }
         if (hasOldPeer() && request.isEmpty && !control.header().suite().equals(source.suite())) {
             throw tooOld("copy a stream with another suite than the first stream of the source");
-        }
-    }
-
-    /** Throws if the sink's readers would step over one of these sealed frames. The journal confirms that, because they are not verified. */
-    void requireCapablePeer(final long address, final long stride, final int count) {
-        for (int i = 0; i < count && !hasEpochs() && control.hasBlocks(); i++) {
-            if (MessageLayout.isBlock(address + i * stride + SealedFrameLayout.FRAME_OFFSET)) {
-                throw tooOld("copy the compressed messages of the stream " + PrintableText.of(stream.name));
-            }
         }
     }
 
