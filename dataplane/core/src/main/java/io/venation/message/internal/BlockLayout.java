@@ -20,7 +20,7 @@ import org.agrona.MutableDirectBuffer;
  * </pre>
  */
 public final class BlockLayout {
-    /** A writer ends a block before its entries exceed this length, unless it has only one. */
+    /** A writer compresses no more at once, unless it is one message. */
     public static final int FULL_LENGTH = 128 * 1024;
     /** The most messages in a block. */
     public static final int COUNT_LIMIT = 0xffff;
@@ -40,7 +40,7 @@ public final class BlockLayout {
 
     /** Bytes of the longest LEB128. */
     static final int NUMBER_LIMIT = 5;
-    /** The entries can be so much longer than the longest message. */
+    /** The entries can be so much longer than the longest message. With {@link #FULL_LENGTH}, this also covers a stored block of 16 frames. */
     private static final int OVERHEAD_LIMIT = 64 * 1024;
 
     static final int LENGTH_LIMIT = HEADER_LENGTH + entriesLimit(MessageLimits.LENGTH_LIMIT);

@@ -47,24 +47,20 @@ public final class BlockWriter {
         return count;
     }
 
-    /** Returns false if the block is full. An empty block takes any message. */
-    boolean add(final DirectBuffer buffer, final int offset, final int length) {
-        final int limit = end + BlockLayout.NUMBER_LIMIT + length;
-        if (count > 0 && (limit > BlockLayout.FULL_LENGTH || count == BlockLayout.COUNT_LIMIT)) {
-            return false;
-        }
-        plain.reserve(limit, count == 0 ? 0 : end);
+    /** Returns whether the block has room for a message, if it must not exceed a length. Without compression, it can be longer than usual. */
+    boolean fits(final int length, final int room) {
+        final int limit = level == 0 || skipsLeft > 0 ? room : Math.min(room, BlockLayout.FULL_LENGTH);
+        return end + BlockLayout.NUMBER_LIMIT + length <= limit && count < BlockLayout.COUNT_LIMIT;
+    }
+
+    /** Adds a message that {@link #fits}, or the only one. */
+    void add(final DirectBuffer buffer, final int offset, final int length) {
+        plain.reserve(end + BlockLayout.NUMBER_LIMIT + length, count == 0 ? 0 : end);
         final int start =
                 BlockLayout.putNumber(plain.bytes, end, (long) length << BlockLayout.KIND_BITS | BlockLayout.MESSAGE);
         plain.bytes.putBytes(start, buffer, offset, length);
         end = start + length;
         count++;
-        return true;
-    }
-
-    /** Returns whether the block has one message that exceeds {@link BlockLayout#FULL_LENGTH}. */
-    boolean isLong() {
-        return end > BlockLayout.FULL_LENGTH;
     }
 
     /** Compresses the block, if that makes it shorter. */

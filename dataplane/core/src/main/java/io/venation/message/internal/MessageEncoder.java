@@ -21,8 +21,8 @@ public final class MessageEncoder {
     /** Takes the place of a position, and requests a frame that only records the level of compression. */
     static final long LEVEL_AS_POSITION = -3;
 
-    /** The most frames of a block that is not long. */
-    private static final int BLOCK_FRAMES = Math.ceilDiv(BlockLayout.FULL_LENGTH, MessageLayout.FRAGMENT_LIMIT);
+    /** With fewer free frames, a block would be too short to compress well. */
+    private static final int LEAST_BLOCK_FRAMES = 6;
 
     private final UnsafeBuffer frames = DirectMemory.allocate(BATCH_LIMIT * SealedFrameLayout.STRIDE);
     private final int[] payloadLengths = new int[BATCH_LIMIT];
@@ -132,17 +132,34 @@ public final class MessageEncoder {
         return frameCount == 0 ? 0 : cursor - frameOffset(0);
     }
 
-    /** A message counts as added only if the batch has room for all its frames. So a long one is compressed at once. */
+    /** Does the same as {@link #add} for a whole message, but returns false instead of compressing a full block. */
+    boolean addQuickly(final DirectBuffer buffer, final int offset, final int length, final long attached) {
+        return (blocks == null || blocks.fits(length, freeBytes())) && add(buffer, offset, length, attached);
+    }
+
+    /** A message counts as added only if the batch has room for all frames of its block. So a long one is compressed at once. */
     private boolean addToBlock(final DirectBuffer buffer, final int offset, final int length, final long attached) {
-        if (packedLength == 0) {
-            if (frameCount + BLOCK_FRAMES > BATCH_LIMIT || !blocks.add(buffer, offset, length)) {
-                return false;
-            }
-            if (attached != MessageLayout.NO_POSITION) {
-                blockPosition = attached;
-            }
+        if (packedLength > 0) {
+            return endBlock();
         }
-        return !blocks.isLong() || endBlock();
+        if (!blocks.fits(length, freeBytes())) {
+            endBlock();
+        }
+        final boolean fits = blocks.fits(length, freeBytes());
+        if (!fits && frameCount > 0) {
+            return false;
+        }
+        blocks.add(buffer, offset, length);
+        if (attached != MessageLayout.NO_POSITION) {
+            blockPosition = attached;
+        }
+        return fits || endBlock();
+    }
+
+    /** Returns the room of the batch for a block. */
+    private int freeBytes() {
+        final int count = BATCH_LIMIT - frameCount;
+        return count < LEAST_BLOCK_FRAMES ? 0 : count * MessageLayout.FRAGMENT_LIMIT;
     }
 
     /** Moves the open block into frames. Returns false if the batch is full before the end of a long one. */

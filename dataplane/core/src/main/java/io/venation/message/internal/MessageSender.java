@@ -144,7 +144,7 @@ public final class MessageSender {
                 return 0;
             }
             earlierLength = encoder.length();
-            if (!encoder.add(buffer, offset, length, position)) {
+            if (!encoder.addQuickly(buffer, offset, length, position)) {
                 return 0;
             }
             final long count = directCount.getPlain() + 1;
