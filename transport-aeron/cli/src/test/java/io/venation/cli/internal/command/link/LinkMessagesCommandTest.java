@@ -293,7 +293,7 @@ final class LinkMessagesCommandTest {
                     command.group(2).replace("/srv", directory.toString()).split(" ", -1));
             assertEquals(command.group(3), run.out() + run.err());
         }
-        assertEquals(10, count);
+        assertEquals(11, count);
     }
 
     @Test
