@@ -36,6 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @SmallProfile
 @Timeout(120)
@@ -119,9 +121,10 @@ final class EncryptedStreamTest {
         assertEquals(List.of(), errors);
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @Tag("slow")
-    void shouldFollowItsPathThroughNatATunnelLostDataAndASilentConnection() throws Exception {
+    void shouldFollowItsPathThroughNatATunnelLostUdpAndASilentConnection(final boolean probesPass) throws Exception {
         final NatGateway nat = own(new NatGateway(HostAddresses.parse(address).getPort()));
         final EncryptedSender sender = own(EncryptedSender.connect(sending, siteA, "site-b:" + nat.port()));
         final MessagePublication publication = sender.addMessagePublication(10);
@@ -130,7 +133,7 @@ final class EncryptedStreamTest {
                 () -> {},
                 nat::forgetMappings,
                 () -> nat.mtu(1_300),
-                () -> nat.dataLimit = 0,
+                probesPass ? () -> nat.dataLimit = 0 : () -> nat.mtu(0),
                 nat::silenceConnections)) {
             change.run();
             offer(publication, text);

@@ -19,8 +19,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <ul>
  *   <li>The offering thread sends a lone message itself, which saves the hand-over to another thread. A message is lone if the stream
- *       has been idle for half as long as its last batch took. The offering thread also sends a short batch that has waited longer
- *       than it will take, and it sends if the batch or the queue is full.
+ *       has been idle for half as long as its last batch took. The offering thread also sends a short batch that has waited
+ *       long enough. It also sends if the batch or the queue is full.
  *   <li>Otherwise the sender becomes <i>scheduled</i>, and an agent calls {@link #doWork} until the queue is empty.
  * </ul>
  *
@@ -51,7 +51,7 @@ public final class MessageSender {
     /** A batch can take very long if its thread is preempted. */
     private static final long BURST_LIMIT_NS = 20_000;
 
-    /** A short batch costs about half of this, so the offers spend at most a third of their time on such batches. */
+    /** Under full load, bytes arrive faster than this, so the batches still fill. */
     private static final long WAIT_NS_PER_BYTE = 8;
     /** A longer batch waits for the agent, so that offers under load read no clock. */
     private static final int WAITING_LIMIT = 8 * 1024;
@@ -92,7 +92,7 @@ public final class MessageSender {
     private int sealedCount;
     private int sentCount;
     private long packedTicket;
-    /** Bytes of the batch before the last direct message. Its thread reads this after the lock, because any recent value serves. */
+    /** Bytes of the batch before the last direct message. An offer reads it without the lock. A stale value only changes which thread sends. */
     private int earlierLength;
 
     /** Creates a sender. It runs {@code wakeAgent} on any thread after it has become {@linkplain #isScheduled scheduled}. */

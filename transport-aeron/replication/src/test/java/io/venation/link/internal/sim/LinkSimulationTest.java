@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs simulated links, and shows that the audit finds faults that the release a1c51b39 has. */
 final class LinkSimulationTest {
-    private static final int SEED_COUNT = Integer.getInteger("venation.link.seeds", 80);
+    private static final int SEED_COUNT = Integer.getInteger("venation.link.seeds", 200);
     private static final int QUICK_SEED_COUNT = Math.min(10, SEED_COUNT);
     private static final int REPEAT_INTERVAL = 20;
 

@@ -132,6 +132,10 @@ public final class LinkWriteCommand extends StorageCommand {
                     (hasPositions ? "--positions" : printsAcknowledged ? "--print-acknowledged" : "--compress")
                             + ": needs --lines or --framed");
         }
+        if (printsLastPosition && compression != null) {
+            throw new ParameterException(
+                    spec().commandLine(), "--compress: has no effect with --last-position. Give only one of them");
+        }
         if (stream != null) {
             DriverConnection.requireDriver(stream);
         }

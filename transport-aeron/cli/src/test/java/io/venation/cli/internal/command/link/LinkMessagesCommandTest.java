@@ -93,6 +93,7 @@ final class LinkMessagesCommandTest {
         assertEquals("none", JSON.std.mapFrom(out("status --json")).get("compression"));
         assertEquals(lines + "last\n", out("read"));
         assertEnds(2, "--compress: needs --lines or --framed", run("write --compress zstd", ""));
+        assertEnds(2, "no effect with --last-position", run("write --last-position --compress zstd", ""));
         assertEnds(2, "a level from 1 to 19, not 'zstd:20'", run("write --lines --compress zstd:20", ""));
     }
 
