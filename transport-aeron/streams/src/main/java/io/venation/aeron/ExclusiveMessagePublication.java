@@ -8,6 +8,7 @@ import io.venation.message.internal.ExclusiveSender;
 import io.venation.message.internal.MessageEncoder;
 import io.venation.message.internal.StreamEnd;
 import io.venation.seal.FrameSealer;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemEpochClock;
 
@@ -23,7 +24,9 @@ public final class ExclusiveMessagePublication implements MessagePublisher, Auto
     private final MessageOutlet outlet;
     private final ExclusiveSender sender;
     private final StreamCalls calls;
+    private final AtomicBoolean isInCall = new AtomicBoolean();
     private final MessageClaim.Owner claims = this::end;
+    private volatile boolean isClosing;
 
     ExclusiveMessagePublication(final MessageOutlet outlet, final FrameSealer sealer) {
         this.outlet = outlet;
@@ -35,36 +38,46 @@ public final class ExclusiveMessagePublication implements MessagePublisher, Auto
         calls = new StreamCalls(outlet.client, this::release);
     }
 
+    /** Costs one fence, and the end of the call none. No call blocks, so {@link #close} can wait for it. */
+    private boolean enter() {
+        isInCall.set(true);
+        if (isClosing) {
+            isInCall.setRelease(false);
+            return false;
+        }
+        return true;
+    }
+
     @Override
     public long offer(final DirectBuffer buffer, final int offset, final int length) {
-        if (!calls.enter()) {
+        if (!enter()) {
             return Publication.CLOSED;
         }
         try {
             return sender.offer(buffer, offset, length);
         } finally {
-            calls.leave();
+            isInCall.setRelease(false);
         }
     }
 
     @Override
     public long tryClaim(final int length, final MessageClaim claim) {
-        if (!calls.enter()) {
+        if (!enter()) {
             return Publication.CLOSED;
         }
         try {
             return sender.tryClaim(length, claim, claims);
         } finally {
-            calls.leave();
+            isInCall.setRelease(false);
         }
     }
 
     private void end(final int length, final boolean isCommitted) {
-        if (calls.enter()) { // otherwise close() has reported the open claim
+        if (enter()) { // otherwise close() has reported the open claim
             try {
                 sender.end(length, isCommitted);
             } finally {
-                calls.leave();
+                isInCall.setRelease(false);
             }
         }
     }
@@ -76,7 +89,7 @@ public final class ExclusiveMessagePublication implements MessagePublisher, Auto
      * @throws IllegalStateException if a claim is open.
      */
     public long flush() {
-        if (!calls.enter()) {
+        if (!enter()) {
             return Publication.CLOSED;
         }
         try {
@@ -86,7 +99,7 @@ public final class ExclusiveMessagePublication implements MessagePublisher, Auto
             final long state = outlet.state();
             return state < 0 ? state : Publication.BACK_PRESSURED;
         } finally {
-            calls.leave();
+            isInCall.setRelease(false);
         }
     }
 
@@ -102,7 +115,7 @@ public final class ExclusiveMessagePublication implements MessagePublisher, Auto
 
     /** Returns true after {@link #close()}, or if Aeron has closed the stream. */
     public boolean isClosed() {
-        return calls.isClosed() || outlet.publication.isClosed();
+        return isClosing || outlet.publication.isClosed();
     }
 
     /** Returns the caller's URI with the parameters that the profile has added. */
@@ -126,12 +139,16 @@ public final class ExclusiveMessagePublication implements MessagePublisher, Auto
     }
 
     /**
-     * Sends the accepted messages, and closes the stream. Closing twice has no effect. If another thread is inside a call, that call does both.
+     * Sends the accepted messages, and closes the stream. Closing twice has no effect. It waits for the call of another thread.
      *
      * @throws IllegalStateException if messages stay unsent, as in {@link MessagePublication#close()}. The stream is closed in this case too.
      */
     @Override
     public void close() {
+        isClosing = true;
+        while (isInCall.get()) {
+            Thread.yield();
+        }
         calls.close();
     }
 

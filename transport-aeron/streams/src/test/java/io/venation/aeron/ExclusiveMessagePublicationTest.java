@@ -4,13 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import io.aeron.Publication;
 import io.venation.message.MessageClaim;
 import io.venation.message.MessageHandler;
 import io.venation.transfer.Turns;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -136,5 +140,55 @@ final class ExclusiveMessagePublicationTest {
         final String error =
                 assertThrows(IllegalStateException.class, out::close).getMessage();
         assertTrue(error.contains("unsent messages"), error);
+    }
+
+    @Test
+    void shouldDeliverEachAcceptedMessageIfAnotherThreadCloses() throws Exception {
+        for (int streamId = 2; streamId < 12; streamId++) {
+            final ExclusiveMessagePublication closing = plane.addExclusiveMessagePublication("aeron:ipc", streamId);
+            final MessageSubscription reading = plane.addMessageSubscription("aeron:ipc", streamId);
+            Turns.until(() -> closing.isConnected() && reading.isConnected());
+            final CountDownLatch isSending = new CountDownLatch(1);
+            final FutureTask<Integer> accepted = new FutureTask<>(() -> {
+                int count = 0;
+                while (count < 200_000 && closing.offer(data, 0, 0) > 0) { // all fit into the window
+                    count++;
+                    isSending.countDown();
+                }
+                return count;
+            });
+            Thread.ofPlatform().start(accepted);
+            isSending.await();
+            closing.close();
+            final int[] missing = {accepted.get()};
+            Turns.until(() -> reading.poll((_, _, _, _) -> missing[0]--, 10_000) == 0 && missing[0] <= 0);
+            assertEquals(0, missing[0]);
+            reading.close();
+        }
+    }
+
+    @Test
+    void shouldAllocateNothingForAMessage() {
+        final MessageHandler ignoring = (_, _, _, _) -> {};
+        final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long allocated = -1;
+        for (int round = 0;
+                round < 60 && allocated != 0;
+                round++) { // the first rounds include the work of the compilers
+            final long before = threads.getCurrentThreadAllocatedBytes();
+            for (int turn = 0; turn < 400; turn++) {
+                out.offer(data, 0, 100);
+                out.offer(data, 0, 20_000);
+                if (out.tryClaim(100, claim) > 0) {
+                    claim.commit();
+                }
+                out.flush();
+                while (in.poll(ignoring, 100) > 0) {
+                    Thread.onSpinWait();
+                }
+            }
+            allocated = threads.getCurrentThreadAllocatedBytes() - before;
+        }
+        assertEquals(0, allocated);
     }
 }
