@@ -606,6 +606,11 @@ public final class FrameJournal implements AutoCloseable {
         }
     }
 
+    /** Lets another thread append from now on. The caller must pass the journal on safely, for example through an executor. */
+    public void releaseThread() {
+        assert owner.release();
+    }
+
     private long appendAll(final long address, final long stride, final int count) {
         if (isClosed) {
             return ResultCode.CLOSED;

@@ -24,7 +24,8 @@ import org.agrona.concurrent.AgentTerminationException;
  * Copies journals from a {@link LinkSource}, over one connection. It connects again after each failure, and continues after its last
  * frame. If one stream fails, the others continue.
  *
- * <p>One thread drives {@link #doWork()}, which can wait for the disk. Up to four threads of the sink force the journals.
+ * <p>One thread drives {@link #doWork()}, which can wait for the disk. Workers of the sink force the journals. With four or more
+ * cores, or with several disks, they also verify and append.
  * {@link LinkEnd} runs a sink on a plane.
  */
 public final class LinkSink implements Agent, AutoCloseable {

@@ -1,18 +1,19 @@
 package io.venation.peer;
 
 import io.venation.aeron.FrameBatch;
-import io.venation.aeron.FrameBlock;
-import io.venation.aeron.FrameBlockHandler;
-import io.venation.aeron.FrameImage;
+import io.venation.aeron.StreamTotals;
 import io.venation.codec.peer.FramesReplyDecoder;
 import io.venation.codec.peer.FramesRequestEncoder;
 import io.venation.codec.session.FailureCode;
 import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.replica.internal.SealedSink;
-import io.venation.seal.RejectReason;
+import io.venation.seal.FrameVerifier;
 import io.venation.session.Session;
+import io.venation.session.SessionContext;
 import io.venation.session.SessionException;
+import io.venation.session.internal.FrameInput;
+import io.venation.session.internal.SessionFrames;
 import io.venation.store.FrameSource;
 
 /**
@@ -22,8 +23,9 @@ import io.venation.store.FrameSource;
  *
  * <p>One thread: that of the {@link StoreClient}. Allocates nothing per frame.
  */
-final class FrameRequests implements FrameBlockHandler {
+final class FrameRequests {
     private static final int DIGEST_LENGTH = PeerProtocol.DIGEST_LENGTH;
+    private static final int STRIDE = SealedFrameLayout.STRIDE;
     private static final int FRAMES_LIMIT = PeerProtocol.FRAMES_LIMIT;
 
     private final Session session;
@@ -32,15 +34,15 @@ final class FrameRequests implements FrameBlockHandler {
     /** The current fetch, and those that were announced, in this order. A fetch with count 0 is unused. */
     private final Fetch[] fetches = {new Fetch(), new Fetch()};
 
-    /** The requests that the frames of a block answer. */
+    /** The requests that the frames of a run answer. */
     private final int[] indices = new int[FrameBatch.LIMIT];
 
     /** Null until the session is open. */
-    private FrameImage frames;
+    private FrameInput input;
 
-    private boolean isProtected;
-    /** After a rejected frame, the later ones of the same poll would be taken for other requests. */
-    private boolean hasRejected;
+    private FrameVerifier verifier;
+    /** Null if frames are not counted. */
+    private StreamTotals totals;
 
     private FrameSource.Sink sink;
     private boolean isFetching;
@@ -80,14 +82,11 @@ final class FrameRequests implements FrameBlockHandler {
         this.session = session;
     }
 
-    /**
-     * Sets the stream of the frames. {@link #announce} and {@link #request} may be called earlier, {@link #begin} may not.
-     *
-     * @param areFramesProtected whether the server cannot change a frame during and after its verification.
-     */
-    void receiveFrom(final FrameImage image, final boolean areFramesProtected) {
-        frames = image;
-        isProtected = areFramesProtected;
+    /** Begins to receive, once the session is open. {@link #announce} and {@link #request} may be called earlier, {@link #begin} may not. */
+    void open(final SessionContext context) {
+        input = new FrameInput(new SessionFrames(session), session.version() < PeerProtocol.SHORT_FRAMES_VERSION);
+        verifier = new FrameVerifier(context.kernels(), session.peerSuite());
+        totals = context.totals();
     }
 
     /** Announces a fetch, {@link FrameSource#announce}. */
@@ -120,8 +119,8 @@ final class FrameRequests implements FrameBlockHandler {
         final Fetch fetch = fetches[0];
         final int limit = Math.min(FrameBatch.LIMIT, fetch.expectedCount);
         final int requested = request();
-        final int received = limit == 0 ? 0 : frames.blockPoll(this, limit);
-        hasCaughtUp = requested == 0 && received > 0 && received < limit;
+        final int received = limit == 0 ? 0 : receive(limit);
+        hasCaughtUp = requested == 0 && received > 0 && received < limit && poll() == 0;
         if (fetch.isAnswered() && fetch.expectedCount == 0) {
             fetch.count = 0;
             fetches[0] = fetches[1];
@@ -172,28 +171,47 @@ final class FrameRequests implements FrameBlockHandler {
         fetch.expectedCount += Long.bitCount(mask);
     }
 
-    @Override
-    public void onBlock(final FrameBlock block) {
-        if (hasRejected) {
-            return;
+    /** Verifies frames and passes them on. They are in this process's own memory, so the sink need not hash them again. */
+    private int receive(final int limit) {
+        final int count = Math.min(limit, poll());
+        if (count == 0) {
+            return 0;
         }
-        final int count = block.count();
-        for (int i = 0; i < count; i++) {
+        final long address = input.address();
+        final int goodCount = Long.numberOfTrailingZeros(~verifier.verify(address, STRIDE, count, frameCount, true));
+        FrameInput.count(totals, verifier, count, goodCount);
+        input.remove(count);
+        for (int i = 0; i < goodCount; i++) {
             indices[i] = nextIndex();
         }
-        if (isProtected && sink instanceof final SealedSink sealed) {
-            sealed.onSealed(
-                    indices,
-                    count,
-                    block.frame(0).address(),
-                    SealedFrameLayout.STRIDE,
-                    block.receipts(),
-                    session.peerSuite());
-            return;
+        final long frames = address + SealedFrameLayout.FRAME_OFFSET;
+        if (goodCount > 0 && sink instanceof final SealedSink sealed) {
+            sealed.onSealed(indices, goodCount, frames, STRIDE, verifier.receipts(), session.peerSuite());
+        } else {
+            for (int i = 0; i < goodCount; i++) {
+                sink.onFrame(indices[i], frames + (long) i * STRIDE);
+            }
         }
-        for (int i = 0; i < count; i++) {
-            sink.onFrame(indices[i], block.frame(i).address());
+        if (goodCount < count) {
+            throw new SessionException(
+                    FailureCode.FRAME_REJECTED,
+                    session.peer() + " breaks the protocol: frame " + frameCount + " does not verify: "
+                            + verifier.reason(goodCount).sentence());
         }
+        return count;
+    }
+
+    private int poll() {
+        final int count;
+        try {
+            count = input.poll();
+        } catch (final SessionException e) {
+            throw StoreClient.violation(session, e.getMessage());
+        }
+        if (count > 0 && input.lane() != 0) {
+            throw StoreClient.violation(session, "frame of lane " + input.lane());
+        }
+        return count;
     }
 
     /** Counts a received frame, and returns its index among the digests of the fetch. */
@@ -210,23 +228,15 @@ final class FrameRequests implements FrameBlockHandler {
         return index;
     }
 
-    @Override
-    public void onRejected(final long position, final RejectReason reason) {
-        hasRejected = true;
-        throw new SessionException(
-                FailureCode.FRAME_REJECTED,
-                session.peer() + " breaks the protocol: frame at stream position " + position + " does not verify: "
-                        + reason.sentence());
-    }
-
-    /** Returns the number of received frames. */
-    long frameCount() {
-        return frameCount;
+    /** Returns the bytes that the frame stream has carried. */
+    long byteCount() {
+        return input.byteCount();
     }
 
     void close() {
-        if (frames != null) {
-            frames.close();
+        if (input != null) {
+            input.close();
+            verifier.trim();
         }
     }
 }

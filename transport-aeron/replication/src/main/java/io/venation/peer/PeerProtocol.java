@@ -15,6 +15,9 @@ final class PeerProtocol {
             "store",
             "venation store serve");
 
+    /** From this version on, the frame stream omits the zeroes at the end of a frame. */
+    static final int SHORT_FRAMES_VERSION = 2;
+
     static final int DIGEST_LENGTH = ReceiptLayout.DIGEST_LENGTH;
     /** Largest number of frames in a request. */
     static final int FRAMES_LIMIT = 64;

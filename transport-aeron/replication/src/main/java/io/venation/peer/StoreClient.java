@@ -1,8 +1,5 @@
 package io.venation.peer;
 
-import io.aeron.CommonContext;
-import io.aeron.Image;
-import io.venation.aeron.FrameImage;
 import io.venation.aeron.internal.AgentGate;
 import io.venation.codec.peer.BooleanType;
 import io.venation.codec.peer.FramesReplyDecoder;
@@ -16,13 +13,11 @@ import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
 import io.venation.internal.CallGate;
 import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
 import io.venation.replica.ReconciliationPeer;
 import io.venation.replica.SetReconciler;
-import io.venation.seal.FrameVerifier;
 import io.venation.session.ClientSession;
 import io.venation.session.ControlText;
 import io.venation.session.ControlWriter;
@@ -150,24 +145,7 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
                 session.close();
             }
         }
-        frames.receiveFrom(
-                new FrameImage(
-                        session.frameImage(),
-                        () -> new FrameVerifier(context.kernels(), session.peerSuite()),
-                        0,
-                        null,
-                        context.totals()),
-                areFramesProtected(context));
-    }
-
-    /**
-     * Returns whether the server cannot change a frame after it has arrived. {@link FrameImage} reassembles fragments in memory of this
-     * process. Whole frames stay in the term, which only Venation's driver guards. A session with keys always has that driver.
-     */
-    private boolean areFramesProtected(final SessionContext context) {
-        final Image image = session.frameImage();
-        return image.mtuLength() < SealedFrameLayout.STRIDE
-                || (context.nodes() != null && !image.sourceIdentity().equals(CommonContext.IPC_CHANNEL));
+        frames.open(context);
     }
 
     /**
@@ -495,7 +473,7 @@ public final class StoreClient implements FrameSource, ReconciliationPeer, AutoC
      * @return bytes of sealed frames and messages, without the headers of Aeron and lower layers.
      */
     public long wireBytes() {
-        return frames.frameCount() * SealedFrameLayout.LENGTH + session.byteCount();
+        return frames.byteCount() + session.byteCount();
     }
 
     /** Ends the session and closes the streams. The server can then free this peer's place without a timeout. */

@@ -1,8 +1,5 @@
 package io.venation.peer;
 
-import io.aeron.Publication;
-import io.venation.aeron.FrameBatch;
-import io.venation.aeron.FramePublication;
 import io.venation.codec.peer.ChangeLimit;
 import io.venation.codec.peer.FramesReplyEncoder;
 import io.venation.codec.peer.FramesRequestDecoder;
@@ -16,11 +13,7 @@ import io.venation.codec.peer.RootsReplyEncoder;
 import io.venation.codec.peer.RootsRequestDecoder;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
-import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
 import io.venation.receipt.Digest;
-import io.venation.receipt.ReceiptLayout;
-import io.venation.seal.FrameSealer;
 import io.venation.security.Permission;
 import io.venation.session.ControlText;
 import io.venation.session.Session;
@@ -32,7 +25,6 @@ import io.venation.store.LogPosition;
 import io.venation.store.StoreReader;
 import io.venation.store.VerifyPolicy;
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -42,11 +34,9 @@ import org.agrona.DirectBuffer;
 
 /**
  * Serves one peer of a store. It reads a request only after the reply to the last one, so waiting requests stay in
- * Aeron's buffers. It sends the frames of a reply in turns of up to 16.
+ * Aeron's buffers.
  *
- * <p>If a peer reads nothing for {@value #STALL_S} seconds, the server disconnects it. Frames are sealed as they are in
- * the store. The receipt of a damaged frame therefore has a digest other than the requested one. The peer rejects the
- * frame, and the server reports it to {@link ServeOptions#onDamaged}.
+ * <p>If a peer reads nothing for {@value #STALL_S} seconds, the server disconnects it.
  *
  * <p>One thread: the serving agent.
  */
@@ -65,15 +55,7 @@ final class StoreServerSession implements SessionHandler {
     private final ServeOptions options;
     private final StoreQueries queries;
     private final long startNs;
-    private final FrameBatch batch = new FrameBatch();
-    private final Arena arena = Arena.ofAuto();
-    private final long digests = arena.allocate((long) PeerProtocol.FRAMES_LIMIT * PeerProtocol.DIGEST_LENGTH, 64)
-            .address();
     private final byte[] digestBytes = new byte[PeerProtocol.FRAMES_LIMIT * PeerProtocol.DIGEST_LENGTH];
-    /** Slots of the frames of a reply. If the store frees a frame, its slot stays valid until all are sent. */
-    private final long[] slots = new long[PeerProtocol.FRAMES_LIMIT];
-
-    private final long[] batchSlots = new long[FrameBatch.LIMIT];
 
     private final FramesRequestDecoder framesRequest = new FramesRequestDecoder();
     private final RootsRequestDecoder rootsRequest = new RootsRequestDecoder();
@@ -85,7 +67,9 @@ final class StoreServerSession implements SessionHandler {
     private final PositionReplyEncoder positionReply = new PositionReplyEncoder();
     private final RootsReplyEncoder rootsReply = new RootsReplyEncoder();
 
-    private FramePublication frames;
+    /** Null before the session is open. */
+    private FrameReplies frames;
+
     private StoreReader store;
     private ReconciliationSession reconciling;
     private Future<List<Digest>> roots;
@@ -96,12 +80,8 @@ final class StoreServerSession implements SessionHandler {
     /** Reply to the current log request; null if there is none. */
     private Future<ServedLog.Answer> logReply;
 
-    /** Frames of the reply that are not sent yet, including those of {@link #batch}. */
-    private long found;
-
     private long requestCount;
     private long frameRequestCount;
-    private long frameCount;
 
     StoreServerSession(
             final Session session,
@@ -118,24 +98,21 @@ final class StoreServerSession implements SessionHandler {
     @Override
     public void onOpen() throws IOException {
         session.requireAllowed(Permission.Kind.STORE_READ, "");
-        frames = new FramePublication(
-                session.framePublication(),
-                new FrameSealer(context.kernels(), options.suite(), true),
-                context.totals());
         store = new StoreReader(options.directory(), context.kernels(), VerifyPolicy.NEVER);
+        frames = new FrameReplies(session, context, options, store);
         leaveIfDone();
     }
 
     /** Lets the writer reuse the space of swept frames while the peer requests none. */
     private void leaveIfDone() {
-        if (found == 0) {
+        if (!frames.needsStore()) {
             store.leave();
         }
     }
 
     @Override
     public boolean isReadyFor(final int templateId) {
-        return found == 0
+        return !frames.needsStore()
                 && rootsFrom < 0
                 && logReply == null
                 && (reconciling == null || !reconciling.isAnswering())
@@ -147,7 +124,7 @@ final class StoreServerSession implements SessionHandler {
         if (session.flush() == 0) {
             return session.await(STALL_NS, "has read no replies");
         }
-        if (found != 0) {
+        if (!frames.isSent()) {
             return sendFrames();
         }
         session.progressed();
@@ -292,73 +269,20 @@ final class StoreServerSession implements SessionHandler {
             throw new SessionException("frame request " + message.number() + ", expected " + frameRequestCount);
         }
         message.getDigests(digestBytes, 0, length);
-        OffHeap.put(digests, digestBytes, 0, length);
-        for (int i = 0; i < length / PeerProtocol.DIGEST_LENGTH; i++) {
-            slots[i] = store.slot(digest(i));
-            if (slots[i] >= 0) {
-                found |= 1L << i;
-            }
-        }
+        final long found = frames.find(digestBytes, length);
         session.out().begin(framesReply).number(message.number()).found(found);
         session.out().end();
         frameRequestCount++;
     }
 
-    private long digest(final int index) {
-        return digests + (long) index * PeerProtocol.DIGEST_LENGTH;
-    }
-
     private int sendFrames() throws IOException {
-        if (batch.count() == 0) {
-            final long claimed = frames.tryClaim(batch, Math.min(FrameBatch.LIMIT, Long.bitCount(found)));
-            if (claimed < 0) {
-                return waited(claimed);
-            }
-            fill();
-        }
-        final int count = batch.count();
-        final long committed = batch.commit();
-        if (committed < 0) {
-            return waited(committed);
-        }
-        for (int i = 0; i < count; i++) {
-            found &= found - 1;
-        }
-        frameCount += count;
-        leaveIfDone();
-        session.progressed();
-        return count;
-    }
-
-    private void fill() throws IOException {
-        try {
-            long rest = found;
-            for (int i = 0; i < batch.count(); i++, rest &= rest - 1) {
-                batchSlots[i] = slots[Long.numberOfTrailingZeros(rest)];
-            }
-            store.read(batchSlots, batch.count(), batch.byteBuffers());
-            batch.seal();
-        } catch (final Throwable t) {
-            batch.abort();
-            throw t;
-        }
-        long rest = found;
-        for (int i = 0; i < batch.count(); i++, rest &= rest - 1) {
-            final long digest = digest(Long.numberOfTrailingZeros(rest));
-            final long address =
-                    batch.frame(i).sealedAddress() + SealedFrameLayout.RECEIPT_OFFSET + ReceiptLayout.DIGEST_OFFSET;
-            if (!OffHeap.isSame(address, digest, PeerProtocol.DIGEST_LENGTH)) {
-                options.onDamaged().accept(Digest.read(digest));
-            }
-        }
-    }
-
-    /** Handles a negative result of the frame stream. */
-    private int waited(final long code) {
-        if (code == Publication.BACK_PRESSURED || code == Publication.ADMIN_ACTION) {
+        final int work = frames.send();
+        if (work == 0) {
             return session.await(STALL_NS, "has read no frames");
         }
-        throw session.gone();
+        leaveIfDone();
+        session.progressed();
+        return work;
     }
 
     @Override
@@ -377,8 +301,7 @@ final class StoreServerSession implements SessionHandler {
 
     @Override
     public void release() {
-        found = 0;
-        CloseHelper.quietCloseAll(frames, store, reconciling);
+        CloseHelper.quietCloseAll(frames, session.framePublication(), store, reconciling);
         if (log != null) {
             queries.closeAfterUse(log);
         }
@@ -390,7 +313,7 @@ final class StoreServerSession implements SessionHandler {
                 .accept(new PeerSummary(
                         session.address(),
                         requestCount,
-                        frameCount,
+                        frames == null ? 0 : frames.frameCount(),
                         context.clock().nanoTime() - startNs,
                         failure == null ? null : failure.getMessage()));
     }

@@ -35,6 +35,7 @@ import io.venation.session.ControlWriter;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.session.SessionException;
+import io.venation.session.internal.FramePrefix;
 import io.venation.store.LogHandler;
 import io.venation.store.LogLimit;
 import io.venation.store.LogPosition;
@@ -96,6 +97,9 @@ class FalseStoreTest {
         int changedByte = -1;
 
         int version = 1;
+        /** Precedes each frame from version 2 on. */
+        long prefix;
+
         boolean isSilent;
         /** Whether the frames of the first request wait until the second one arrives. */
         boolean isHolding;
@@ -198,6 +202,11 @@ class FalseStoreTest {
             sealer.seal(sealed.addressOffset(), SealedFrameLayout.LENGTH, 1, sequence, new int[] {LatticeFrame.LENGTH});
             if (sequence++ == 1 && changedByte >= 0) {
                 sealed.putByte(changedByte, (byte) ~sealed.getByte(changedByte));
+            }
+            if (version > 1) {
+                final UnsafeBuffer bytes = new UnsafeBuffer(new byte[FramePrefix.LENGTH]);
+                bytes.putLong(0, prefix);
+                until(() -> frames.offer(bytes) >= 0);
             }
             until(() -> frames.offer(sealed, 0, SealedFrameLayout.LENGTH) >= 0);
         }
@@ -309,6 +318,20 @@ class FalseStoreTest {
     void shouldRefuseFramesWhoseSealIsBroken() {
         store.changedByte = SealedFrameLayout.FRAME_OFFSET + 5_000;
         assertTrue(refusal().contains("does not verify"));
+    }
+
+    @Test
+    void shouldRefuseAFrameWithADamagedPrefix() {
+        store.version = 2;
+        store.prefix = FramePrefix.of(0, SealedFrameLayout.LENGTH) ^ 1;
+        assertEquals("the frame stream is malformed", refusal());
+    }
+
+    @Test
+    void shouldRefuseAFrameOfAnotherLane() {
+        store.version = 2;
+        store.prefix = FramePrefix.of(1, SealedFrameLayout.LENGTH);
+        assertEquals("frame of lane 1", refusal());
     }
 
     private void assertRefusesRoots(final long total, final int bytes, final String reason) {
@@ -480,7 +503,7 @@ class FalseStoreTest {
 
     @Test
     void shouldRejectAVersionThatItDoesNotSupport() {
-        store.version = 2;
+        store.version = 3;
         final String message =
                 assertThrows(SessionException.class, this::connect).getMessage();
         assertTrue(message.contains("accepted another session"), message);

@@ -32,6 +32,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks when a fetch relies on the seals that its client has verified, and when it must hash the frames itself. */
 @Timeout(120)
@@ -112,9 +114,10 @@ final class SealedFetchTest {
         }
     }
 
-    @Test
-    void shouldHashOnlyTheRootAgain() throws IOException {
-        fetchAndCompare(TestLink.Channel.UDP_1440, Suite.DEFAULT);
+    @ParameterizedTest
+    @EnumSource(names = {"IPC", "UDP_1440"})
+    void shouldHashOnlyTheRootAgain(final TestLink.Channel channel) throws IOException {
+        fetchAndCompare(channel, Suite.DEFAULT);
         assertTrue(digestCount <= 1, "digestCount=" + digestCount);
         assertEquals(0, r96Count);
     }
@@ -123,13 +126,6 @@ final class SealedFetchTest {
     void shouldComputeR96IfTheSourceHasAnotherRule() throws IOException {
         final long frameCount = fetchAndCompare(TestLink.Channel.UDP_1440, OTHER_RULE);
         assertTrue(digestCount <= 1, "digestCount=" + digestCount);
-        assertEquals(frameCount, r96Count);
-    }
-
-    @Test
-    void shouldHashACopyIfTheServerCanWriteToTheFrames() throws IOException {
-        final long frameCount = fetchAndCompare(TestLink.Channel.IPC, Suite.DEFAULT);
-        assertTrue(digestCount >= frameCount, "digestCount=" + digestCount);
         assertEquals(frameCount, r96Count);
     }
 

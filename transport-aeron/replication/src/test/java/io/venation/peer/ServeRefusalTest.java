@@ -85,9 +85,9 @@ class ServeRefusalTest {
     void shouldRefuseHellosThatAreNone() throws Exception {
         try (PeerForger peer = new PeerForger(serve)) {
             assertEquals(
-                    "no common version: the peer supports versions 2 to 3 of protocol 18, the store versions 1 to 1 of protocol"
+                    "no common version: the peer supports versions 3 to 4 of protocol 18, the store versions 1 to 2 of protocol"
                             + " 18. Update the older one",
-                    peer.hello(hello -> hello.lowestVersion(2).highestVersion(3))
+                    peer.hello(hello -> hello.lowestVersion(3).highestVersion(4))
                             .failure());
         }
         try (PeerForger peer = new PeerForger(serve)) {

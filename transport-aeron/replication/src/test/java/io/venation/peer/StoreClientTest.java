@@ -10,7 +10,6 @@ import io.venation.SmallProfile;
 import io.venation.aeron.FreePort;
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
-import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.DigestAlgorithm;
 import io.venation.receipt.Digest;
 import io.venation.replica.FetchListener;
@@ -120,10 +119,9 @@ class StoreClientTest {
                 assertEquals(Set.of(root), target.roots().keySet());
                 assertTrue(result.fetched() > 2_000, result.toString());
                 assertEquals(4, peer.roundTrips(), "directory, files, nodes, chunks");
-                final long sealed = result.fetched() * SealedFrameLayout.LENGTH;
                 assertTrue(
-                        peer.wireBytes() > sealed && peer.wireBytes() < sealed * 1.01,
-                        "addresses cost little: " + peer.wireBytes() + " of " + sealed);
+                        peer.wireBytes() > 30_512_388 && peer.wireBytes() < 30_512_388 * 1.04,
+                        "zeroes cost nothing, and receipts and addresses little: " + peer.wireBytes());
                 final FetchResult again =
                         TestServe.fetch(target, FetchListener.NONE, peer).fetch(root);
                 assertEquals(result.fetched(), again.shared());

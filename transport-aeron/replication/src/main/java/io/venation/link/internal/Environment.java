@@ -2,6 +2,7 @@ package io.venation.link.internal;
 
 import io.venation.aeron.StreamTotals;
 import io.venation.hashing.FrameKernels;
+import io.venation.hashing.Kernels;
 import io.venation.security.KeyDirectory;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -20,6 +21,7 @@ import org.agrona.concurrent.NanoClock;
  * @param promoters        tests whether a peer with a name has the permission to promote a stream with a name.
  * @param totals            null if frames are not counted.
  * @param refusedDatagrams returns how many datagrams the driver has dropped.
+ * @param handOverCount    a sink passes runs with at least so many frames to its workers; {@link #NEVER} without spare cores.
  */
 public record Environment(
         FrameKernels kernels,
@@ -29,4 +31,16 @@ public record Environment(
         KeyDirectory keys,
         BiPredicate<String, String> promoters,
         StreamTotals totals,
-        LongSupplier refusedDatagrams) {}
+        LongSupplier refusedDatagrams,
+        int handOverCount) {
+    public static final int NEVER = Integer.MAX_VALUE;
+
+    public boolean hasSpareCores() {
+        return handOverCount != NEVER;
+    }
+
+    /** Returns kernels of the same kind for another thread. */
+    public FrameKernels newKernels() {
+        return Kernels.select(kernels.mechanism().label());
+    }
+}

@@ -1,9 +1,13 @@
-package io.venation.link.internal.wire;
+package io.venation.session.internal;
 
+import io.venation.aeron.FrameBatch;
+import io.venation.aeron.StreamTotals;
+import io.venation.codec.session.FailureCode;
 import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
-import io.venation.journal.JournalReader;
-import java.lang.foreign.Arena;
+import io.venation.internal.DirectMemory;
+import io.venation.seal.FrameVerifier;
+import io.venation.session.SessionException;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -15,14 +19,12 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class FrameInput implements AutoCloseable {
     private static final int STRIDE = SealedFrameLayout.STRIDE;
-    private static final int CAPACITY = JournalReader.BATCH_LIMIT * STRIDE;
+    private static final int CAPACITY = FrameBatch.LIMIT * STRIDE;
 
-    private final Channel channel;
+    private final FrameStream stream;
     private final boolean isWhole;
-    private final Arena arena = Arena.ofShared();
-    private final UnsafeBuffer buffer =
-            new UnsafeBuffer(arena.allocate(CAPACITY, 64).address(), CAPACITY);
-    private final Channel.FrameBytes onBytes = this::onBytes;
+    private final UnsafeBuffer buffer = DirectMemory.allocate(CAPACITY);
+    private final FrameStream.FrameBytes onBytes = this::onBytes;
 
     private int lane;
     private int firstIndex;
@@ -36,15 +38,16 @@ public final class FrameInput implements AutoCloseable {
     private int takenBytes;
 
     private boolean isMalformed;
+    private long byteCount;
 
-    public FrameInput(final Channel channel, final boolean isWhole) {
-        this.channel = channel;
+    public FrameInput(final FrameStream stream, final boolean isWhole) {
+        this.stream = stream;
         this.isWhole = isWhole;
         beginFrame();
     }
 
     private void beginFrame() {
-        prefix = isWhole ? FramePrefix.of(Lane.SOLE, SealedFrameLayout.LENGTH) : 0;
+        prefix = isWhole ? FramePrefix.of(0, SealedFrameLayout.LENGTH) : 0;
         prefixBytes = isWhole ? FramePrefix.LENGTH : 0;
         frameBytes = 0;
     }
@@ -63,10 +66,10 @@ public final class FrameInput implements AutoCloseable {
             firstIndex = 0;
             endIndex = 0;
         }
-        if (firstIndex == 0 && endIndex < JournalReader.BATCH_LIMIT) {
-            channel.pollFrames(onBytes);
+        if (firstIndex == 0 && endIndex < FrameBatch.LIMIT) {
+            stream.pollFrames(onBytes);
             if (isMalformed) { // Aeron would only log an exception of the handler
-                throw LinkProtocol.violation("the frame stream is malformed");
+                throw new SessionException(FailureCode.PROTOCOL_VIOLATION, "the frame stream is malformed");
             }
         }
         return endIndex - firstIndex;
@@ -79,9 +82,7 @@ public final class FrameInput implements AutoCloseable {
                 continue;
             }
             isMalformed = !FramePrefix.isValid(prefix);
-            if (isMalformed
-                    || endIndex == JournalReader.BATCH_LIMIT
-                    || (endIndex > 0 && FramePrefix.lane(prefix) != lane)) {
+            if (isMalformed || endIndex == FrameBatch.LIMIT || (endIndex > 0 && FramePrefix.lane(prefix) != lane)) {
                 return false;
             }
             lane = FramePrefix.lane(prefix);
@@ -98,6 +99,7 @@ public final class FrameInput implements AutoCloseable {
             }
         }
         takenBytes = 0;
+        byteCount += length;
         return true;
     }
 
@@ -114,8 +116,29 @@ public final class FrameInput implements AutoCloseable {
         firstIndex += count;
     }
 
+    /** Returns the bytes of the stream that have been read. */
+    public long byteCount() {
+        return byteCount;
+    }
+
+    /** Adds the result of a run's verification to the totals, which can be null. The run ends at its first bad frame. */
+    public static void count(
+            final StreamTotals totals, final FrameVerifier verifier, final int count, final int goodCount) {
+        if (totals == null) {
+            return;
+        }
+        long bytes = 0;
+        for (int i = 0; i < goodCount; i++) {
+            bytes += verifier.payloadLength(i);
+        }
+        totals.countVerified(count, goodCount, bytes);
+        if (goodCount < count) {
+            totals.countRejected(verifier.reason(goodCount));
+        }
+    }
+
     @Override
     public void close() {
-        arena.close();
+        DirectMemory.free(buffer);
     }
 }

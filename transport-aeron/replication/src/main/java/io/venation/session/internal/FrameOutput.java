@@ -1,11 +1,11 @@
-package io.venation.link.internal.wire;
+package io.venation.session.internal;
 
+import io.venation.aeron.FrameBatch;
 import io.venation.aeron.StreamTotals;
 import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
-import io.venation.journal.JournalReader;
+import io.venation.internal.DirectMemory;
 import io.venation.seal.internal.ShortFrames;
-import java.lang.foreign.Arena;
 import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -19,19 +19,17 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>One thread: that of the session. Allocates nothing.
  */
 public final class FrameOutput implements AutoCloseable {
-    private static final int CAPACITY = JournalReader.BATCH_LIMIT * (FramePrefix.LENGTH + SealedFrameLayout.LENGTH);
+    private static final int CAPACITY = FrameBatch.LIMIT * (FramePrefix.LENGTH + SealedFrameLayout.LENGTH);
     /** The shortest terms allow messages of this length. */
     private static final int MESSAGE_LIMIT = 65_536;
 
-    private final Channel channel;
+    private final FrameStream stream;
 
     private final StreamTotals totals;
     private final boolean isWhole;
     private final int prefixLength;
     private final int messageLength;
-    private final Arena arena = Arena.ofShared();
-    private final UnsafeBuffer buffer =
-            new UnsafeBuffer(arena.allocate(CAPACITY, 64).address(), CAPACITY);
+    private final UnsafeBuffer buffer = DirectMemory.allocate(CAPACITY);
 
     private int sentOffset;
     private int endOffset;
@@ -41,14 +39,14 @@ public final class FrameOutput implements AutoCloseable {
     private long queueLimit = Long.MAX_VALUE;
     private boolean isFree;
 
-    public FrameOutput(final Channel channel, final boolean isWhole, final StreamTotals totals) {
-        this.channel = channel;
+    public FrameOutput(final FrameStream stream, final boolean isWhole, final StreamTotals totals) {
+        this.stream = stream;
         this.isWhole = isWhole;
         this.totals = totals;
         prefixLength = isWhole ? 0 : FramePrefix.LENGTH;
 
         // Full fragments leave in few system calls. If one has room for a whole frame, each frame is a message.
-        final int fragmentLength = channel.fragmentLength();
+        final int fragmentLength = stream.fragmentLength();
         messageLength = isWhole || fragmentLength > SealedFrameLayout.LENGTH
                 ? SealedFrameLayout.LENGTH
                 : MESSAGE_LIMIT - MESSAGE_LIMIT % fragmentLength;
@@ -62,6 +60,11 @@ public final class FrameOutput implements AutoCloseable {
     /** Returns whether a batch can begin. Only {@link #flush} changes the result, so no lane overtakes one that had to wait. */
     public boolean isFree() {
         return isFree;
+    }
+
+    /** Returns whether bytes of a batch wait for {@link #flush}. */
+    public boolean hasRest() {
+        return sentOffset < endOffset;
     }
 
     /** Returns the address of a slot for a sealed frame. Write to the slots only while the output {@linkplain #isFree is free}. */
@@ -101,7 +104,7 @@ public final class FrameOutput implements AutoCloseable {
         int work = 0;
         while (sentOffset < endOffset) {
             final int length = Math.min(messageLength, endOffset - sentOffset);
-            if (!channel.offerFrames(buffer, sentOffset, length)) {
+            if (!stream.offerFrames(buffer, sentOffset, length)) {
                 if (totals != null) {
                     totals.countBackPressure();
                 }
@@ -112,7 +115,7 @@ public final class FrameOutput implements AutoCloseable {
         }
         sentOffset = 0;
         endOffset = 0;
-        final long window = channel.frameWindow();
+        final long window = stream.frameWindow();
         emptyWindow = Math.max(emptyWindow, window);
         isFree = emptyWindow - window <= queueLimit;
         return work;
@@ -120,6 +123,6 @@ public final class FrameOutput implements AutoCloseable {
 
     @Override
     public void close() {
-        arena.close();
+        DirectMemory.free(buffer);
     }
 }

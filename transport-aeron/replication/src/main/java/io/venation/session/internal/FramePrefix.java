@@ -1,9 +1,9 @@
-package io.venation.link.internal.wire;
+package io.venation.session.internal;
 
 import io.venation.frame.SealedFrameLayout;
 
 /**
- * Defines the bytes before each short frame in the frame stream of a link.
+ * Defines the bytes before each short frame in the frame stream of a session.
  *
  * <pre>
  *   0          4            6           8

@@ -1,9 +1,6 @@
 package io.venation.link.internal.aeron;
 
 import io.aeron.Publication;
-import io.aeron.logbuffer.ControlledFragmentHandler;
-import io.aeron.logbuffer.ControlledFragmentHandler.Action;
-import io.aeron.logbuffer.Header;
 import io.venation.aeron.LineStatus;
 import io.venation.link.LinkSink;
 import io.venation.link.internal.wire.Channel;
@@ -15,23 +12,20 @@ import io.venation.session.Protocol;
 import io.venation.session.Session;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionException;
+import io.venation.session.internal.SessionFrames;
 import java.util.function.Function;
 import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
 import org.agrona.sbe.MessageEncoderFlyweight;
 
 /** Implements a channel with a {@link Session}. One thread. Allocates nothing after the handshake. */
-public final class SessionChannel implements Channel {
-    private static final int FRAGMENT_LIMIT = 1_024;
-
+public final class SessionChannel extends SessionFrames implements Channel {
     private final Session session;
     private final SessionContext context;
     private final Function<Publication, LineStatus> lines;
-    private final ControlledFragmentHandler onFragment = this::onFragment;
-    private FrameBytes receiver;
     private FrameDelivery delivery;
 
     SessionChannel(final Session session, final SessionContext context, final Function<Publication, LineStatus> lines) {
+        super(session);
         this.session = session;
         this.context = context;
         this.lines = lines;
@@ -119,28 +113,6 @@ public final class SessionChannel implements Channel {
     }
 
     @Override
-    public boolean offerFrames(final DirectBuffer buffer, final int offset, final int length) {
-        long result;
-        do {
-            result = session.framePublication().offer(buffer, offset, length);
-        } while (result == Publication.ADMIN_ACTION);
-        if (result < 0 && result != Publication.BACK_PRESSURED) {
-            throw session.gone();
-        }
-        return result >= 0;
-    }
-
-    @Override
-    public int fragmentLength() {
-        return session.framePublication().maxPayloadLength();
-    }
-
-    @Override
-    public long frameWindow() {
-        return session.framePublication().availableWindow();
-    }
-
-    @Override
     public void closeFrames() {
         CloseHelper.quietClose(session.framePublication());
     }
@@ -156,16 +128,6 @@ public final class SessionChannel implements Channel {
             delivery = new FrameDelivery(context.aeron().countersReader(), session.framePublication());
         }
         return delivery.onBeat(line);
-    }
-
-    @Override
-    public void pollFrames(final FrameBytes receiver) {
-        this.receiver = receiver;
-        session.frameImage().controlledPoll(onFragment, FRAGMENT_LIMIT);
-    }
-
-    private Action onFragment(final DirectBuffer term, final int offset, final int length, final Header header) {
-        return receiver.onBytes(term, offset, length) ? Action.CONTINUE : Action.ABORT;
     }
 
     @Override

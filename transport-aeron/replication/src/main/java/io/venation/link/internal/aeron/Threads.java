@@ -10,6 +10,12 @@ import org.agrona.concurrent.SystemEpochClock;
 
 /** Creates the environment of a link that runs on real threads and clocks. */
 public final class Threads {
+    /** The driver and the thread of the link need two of them. */
+    private static final int LEAST_CORE_COUNT = 4;
+
+    /** A shorter run would wait longer for a worker than the work takes. */
+    private static final int HAND_OVER_COUNT = 4;
+
     private Threads() {}
 
     /** Returns the environment of the thread that uses a context. */
@@ -25,7 +31,8 @@ public final class Threads {
                 (peer, stream) ->
                         keys == null || mayPromote(keys.trustedOrNone().find(peer), stream),
                 context.totals(),
-                () -> EmbeddedDriver.refusedDatagrams(context.aeron()));
+                () -> EmbeddedDriver.refusedDatagrams(context.aeron()),
+                Runtime.getRuntime().availableProcessors() < LEAST_CORE_COUNT ? Environment.NEVER : HAND_OVER_COUNT);
     }
 
     private static boolean mayPromote(final TrustedNode node, final String stream) {

@@ -4,6 +4,7 @@ import io.venation.aeron.EmbeddedDriver;
 import io.venation.link.internal.Worker;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /** A worker whose thread starts with the first task, and sleeps without one. One thread submits, and allocates nothing for that. */
@@ -11,6 +12,8 @@ final class WorkerThread implements Worker {
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private final String name;
     private Thread thread;
+    private long taskCount;
+    private final AtomicLong endedCount = new AtomicLong();
     private volatile boolean isClosed;
 
     WorkerThread(final String name) {
@@ -19,6 +22,7 @@ final class WorkerThread implements Worker {
 
     @Override
     public void execute(final Runnable task) {
+        taskCount++;
         synchronized (tasks) {
             tasks.add(task);
         }
@@ -38,6 +42,7 @@ final class WorkerThread implements Worker {
                 LockSupport.park();
             } else {
                 run(task);
+                endedCount.incrementAndGet();
             }
         }
     }
@@ -49,6 +54,12 @@ final class WorkerThread implements Worker {
         } catch (final RuntimeException | Error e) {
             EmbeddedDriver.logError(e);
         }
+    }
+
+    @Override
+    public long oldestTask() {
+        final long ended = endedCount.get();
+        return ended < taskCount ? ended : NO_TASK;
     }
 
     @Override

@@ -9,15 +9,18 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 
-/** Runs the {@link HeadSigner}s of all streams of a source or a sink, with one worker. One thread: that of the agent. */
+/** Runs the {@link HeadSigner}s of several streams, with one worker. One thread: that of the agent. */
 public final class Signers implements AutoCloseable {
+    public static final String WORKER_NAME = "venation-signer";
+
     private final Environment env;
     private final List<HeadSigner> signers = new ArrayList<>();
     private final Worker worker;
 
-    public Signers(final Environment env) {
+    /** Creates a list without signers, which closes the worker. */
+    public Signers(final Environment env, final Worker worker) {
         this.env = env;
-        worker = env.workers().apply("venation-signer");
+        this.worker = worker;
     }
 
     /** Returns a new signer, or null if the sessions use no keys. */

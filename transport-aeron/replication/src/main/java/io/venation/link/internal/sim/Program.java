@@ -36,10 +36,17 @@ abstract class Program {
 
     private static final class Tasks implements Worker {
         private final Queue<Runnable> queue = new ArrayDeque<>();
+        private long taskCount;
 
         @Override
         public void execute(final Runnable task) {
+            taskCount++;
             queue.add(task);
+        }
+
+        @Override
+        public long oldestTask() {
+            return queue.isEmpty() ? NO_TASK : taskCount - queue.size();
         }
 
         @Override
@@ -62,7 +69,15 @@ abstract class Program {
         mount = host.disk.mount();
         directory = mount.path(Host.DIRECTORY);
         env = new Environment(
-                world.kernels, host::nanoTime, host::timeMs, this::newWorker, null, this::mayPromote, null, () -> 0);
+                world.kernels,
+                host::nanoTime,
+                host::timeMs,
+                this::newWorker,
+                null,
+                this::mayPromote,
+                null,
+                () -> 0,
+                world.hasSpareCores ? 1 : Environment.NEVER);
     }
 
     private boolean mayPromote(final String peer, final String stream) {

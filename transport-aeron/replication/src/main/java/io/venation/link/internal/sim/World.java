@@ -41,6 +41,9 @@ final class World implements AutoCloseable {
     /** Makes the choices of compression, so that they change no other run. */
     final SplittableRandom blockRandom;
 
+    /** Whether the sinks verify and append in their workers. */
+    final boolean hasSpareCores;
+
     private final Set<LinkFault> faults = EnumSet.noneOf(LinkFault.class);
     private final Consumer<String> trace;
     private long nowMs;
@@ -51,6 +54,7 @@ final class World implements AutoCloseable {
         random = new SplittableRandom(seed);
         blockRandom = new SplittableRandom(seed + 5_000);
         compresses = blockRandom.nextInt(3) == 0;
+        hasSpareCores = new SplittableRandom(seed + 135_000).nextInt(3) == 0;
         for (final LinkFault kind : LinkFault.values()) {
             final int percent = switch (kind) {
                 case ROLLBACK -> 10;

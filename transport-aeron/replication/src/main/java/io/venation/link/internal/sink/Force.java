@@ -30,7 +30,7 @@ final class Force implements Runnable {
      *
      * @throws IOException if the last force has failed.
      */
-    void request() throws IOException {
+    void request(final long writtenEnd) throws IOException {
         if (requester != null) {
             return;
         }
@@ -39,7 +39,7 @@ final class Force implements Runnable {
             failure = null;
             LangUtil.rethrowUnchecked(thrown);
         }
-        if (journal.next() != journal.control().durable()) {
+        if (writtenEnd != journal.control().durable()) {
             requester = Thread.currentThread();
             worker.execute(this);
         }

@@ -5,8 +5,6 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
 import io.venation.link.LinkSink;
 import io.venation.link.internal.Environment;
-import io.venation.link.internal.Worker;
-import io.venation.link.internal.proof.Signers;
 import io.venation.link.internal.scrub.Scrub;
 import io.venation.link.internal.wire.Channel;
 import io.venation.link.internal.wire.LinkProtocol;
@@ -21,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentTerminationException;
 
@@ -29,7 +26,6 @@ import org.agrona.concurrent.AgentTerminationException;
 public final class Sink implements AutoCloseable {
     private static final long CHECK_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long RETENTION_NS = TimeUnit.SECONDS.toNanos(10);
-    private static final int FORCE_THREAD_COUNT = 4;
     private static final int CHECKS_PER_SECOND = 5;
 
     /** Streams whose files are checked in one second. */
@@ -47,8 +43,7 @@ public final class Sink implements AutoCloseable {
     /** The streams that the sink has not given up. */
     private final List<SinkStream> streams = new ArrayList<>();
 
-    private final List<Worker> forcers;
-    private final Signers signers;
+    private final Disks disks;
     private final Retry retry;
     private final Consumer<String> log;
 
@@ -102,18 +97,15 @@ public final class Sink implements AutoCloseable {
         this.site = site;
         this.isSole = isSole;
         this.log = log;
-        forcers = Stream.generate(() -> env.workers().apply("venation-link-force"))
-                .limit(FORCE_THREAD_COUNT)
-                .toList();
-        signers = new Signers(env);
+        disks = new Disks(env);
         scrub = new Scrub(env);
         retry = new Retry(log);
     }
 
     /** Starts to copy a stream. Unless it is alone, its events begin with its name. */
     public SinkStream add(final LinkSink.Copy copy, final boolean isAlone) throws IOException {
-        final SinkStream stream =
-                new SinkStream(env, copy, signers, forcers.get(copyCount++ % FORCE_THREAD_COUNT), isAlone);
+        final SinkStream stream = new SinkStream(env, copy, disks, isAlone);
+        copyCount++;
         stream.open();
         streams.add(stream);
         if (link != null) {
@@ -167,14 +159,15 @@ public final class Sink implements AutoCloseable {
     public int doWork() {
         final long nowNs = env.clock().nanoTime();
         if (nowNs - checkedNs >= CHECK_NS) {
+            disks.check();
             check(nowNs);
         }
-        final int signed = signers.doWork(nowNs);
+        final int stored = disks.doWork(nowNs);
         scrub.doWork(nowNs);
         if (link == null) {
-            return retry.tryStart(nowNs) ? connect() : signed;
+            return retry.tryStart(nowNs) ? connect() : stored;
         }
-        final int work = signed + link.channel().doWork();
+        final int work = stored + link.channel().doWork();
         if (link.channel().isEnded()) {
             final String reason = link.reason();
             disconnect();
@@ -197,6 +190,9 @@ public final class Sink implements AutoCloseable {
         }
         for (int i = streams.size() - 1; i >= 0; i--) {
             final SinkStream stream = streams.get(i);
+            if (stream.isAvoided()) {
+                continue;
+            }
             if (site == null) { // the source of a site counts them
                 stream.recordRefusedDatagrams();
             }
@@ -287,8 +283,7 @@ public final class Sink implements AutoCloseable {
     @Override
     public void close() {
         disconnect();
-        CloseHelper.quietCloseAll(forcers);
-        CloseHelper.quietCloseAll(scrub, signers);
+        CloseHelper.quietCloseAll(disks, scrub);
         CloseHelper.quietCloseAll(streams);
     }
 }

@@ -1,6 +1,5 @@
 package io.venation.link.internal.sink;
 
-import io.venation.aeron.StreamTotals;
 import io.venation.codec.link.BatchDecoder;
 import io.venation.codec.link.BeatDecoder;
 import io.venation.codec.link.BooleanType;
@@ -16,7 +15,6 @@ import io.venation.codec.link.TakeOverRecordDecoder;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.frame.PrintableText;
-import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
@@ -29,7 +27,6 @@ import io.venation.link.StallCause;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.proof.HeadExchange;
 import io.venation.link.internal.wire.ConsumerExchange;
-import io.venation.link.internal.wire.FrameInput;
 import io.venation.link.internal.wire.Lane;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.RepairExchange;
@@ -39,6 +36,7 @@ import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
 import io.venation.seal.FrameVerifier;
 import io.venation.session.SessionException;
+import io.venation.session.internal.FrameInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -397,53 +395,38 @@ final class SinkLane extends Lane {
                 this, stream.directory, journal().control(), env.kernels(), stream.unproven(), stream::report);
     }
 
-    /** Verifies and appends frames of a {@link FrameInput}. Returns their number; 0 if they are not announced yet, or wait for more. */
+    /** Verifies and appends frames of a {@link FrameInput}. Returns their number; 0 if they are not announced yet, or must wait. */
     int onFrames(final long address, final int available) {
         final int count = repeats == null ? available : Math.min(available, repeats.expectedCount());
         if (!knowsContent || count == 0 || awaitsFullRun(count)) {
             return 0;
         }
-        final int goodCount = Long.numberOfTrailingZeros(~verifier.verify(
-                address, SealedFrameLayout.STRIDE, count, journal().next(), true));
-        if (env.totals() != null) {
-            count(env.totals(), count, goodCount);
-        }
-        if (goodCount > 0) {
-            stream.append(address, goodCount);
-        }
-        if (goodCount < count) {
-            throw new SessionException(
-                    FailureCode.FRAME_REJECTED,
-                    "frame " + journal().next() + " does not verify: "
-                            + verifier.reason(goodCount).sentence());
-        }
-        return count;
+        return stream.offer(verifier, address, count, repeats == null) ? count : 0;
     }
 
-    private void count(final StreamTotals totals, final int count, final int goodCount) {
-        long bytes = 0;
-        for (int i = 0; i < goodCount; i++) {
-            bytes += verifier.payloadLength(i);
-        }
-        totals.countVerified(count, goodCount, bytes);
-        if (goodCount < count) {
-            totals.countRejected(verifier.reason(goodCount));
-        }
+    /** Returns the sequence after the frames that have arrived. */
+    private long takenEnd() {
+        return stream.pipeline().takenEnd();
     }
 
     @Override
     public boolean hasNews() {
-        return status != null && reportedNext != journal().next();
+        return status != null
+                && (reportedNext != takenEnd() || stream.pipeline().hasFailed());
     }
 
     @Override
     public int onTurn() throws IOException {
+        if (stream.isAvoided()) {
+            throw new SessionException(stream.directory + ": the disk does not respond");
+        }
         if (failback.isSearching()) {
             return failback.search();
         }
         if (status == null) {
             return repair == null ? 0 : repair.doWork();
         }
+        stream.pipeline().requireNoFailure();
         int work = repeats == null ? 0 : repeats.restore();
 
         requestForce();
@@ -466,7 +449,7 @@ final class SinkLane extends Lane {
     }
 
     private StallCause suspect(final long ownDurable, final boolean isReceiving) {
-        if (ownDurable < journal().next()) {
+        if (ownDurable < takenEnd()) {
             return StallCause.SINK_DISK;
         }
         if (ownDurable >= sourceDurable || isReceiving) {
@@ -477,7 +460,7 @@ final class SinkLane extends Lane {
 
     /** Returns whether the source has many more frames. They delay new frames anyway, so the lane can work in larger batches. */
     private boolean hasBacklog() {
-        return sourceDurable - journal().next() > BACKLOG_FRAMES;
+        return sourceDurable - takenEnd() > BACKLOG_FRAMES;
     }
 
     /** Returns whether to wait for a full run, which costs less for each frame. The frames of other lanes would wait too. */
@@ -526,9 +509,10 @@ final class SinkLane extends Lane {
         if (status == null) {
             return;
         }
-        if (journal().next() > firstSequence) {
+        final long writtenEnd = stream.pipeline().writtenEnd();
+        if (writtenEnd > firstSequence) {
             // The source sends only durable frames, and some can have followed its last report.
-            sourceDurable = Math.max(sourceDurable, journal().next());
+            sourceDurable = Math.max(sourceDurable, writtenEnd);
             announce(status.heardMs());
             sink.retry.onProgress();
             stream.retry.onProgress();

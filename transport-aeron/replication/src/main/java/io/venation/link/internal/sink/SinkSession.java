@@ -2,7 +2,6 @@ package io.venation.link.internal.sink;
 
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.wire.Channel;
-import io.venation.link.internal.wire.FrameInput;
 import io.venation.link.internal.wire.Lane;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.LinkSession;
@@ -10,6 +9,7 @@ import io.venation.link.internal.wire.ReportExchange;
 import io.venation.receipt.Suite;
 import io.venation.seal.FrameVerifier;
 import io.venation.session.SessionException;
+import io.venation.session.internal.FrameInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -101,7 +101,10 @@ final class SinkSession extends LinkSession<SinkLane> {
         }
         final int id = Math.max(lastId(), Lane.SOLE) + 1;
         for (int i = 0; i < waiting.size(); i++) {
-            if (waiting.get(i).finalFailure() == null && waiting.get(i).retry.tryStart(nowNs) && switchTo(id)) {
+            if (waiting.get(i).finalFailure() == null
+                    && waiting.get(i).isAtRest()
+                    && waiting.get(i).retry.tryStart(nowNs)
+                    && switchTo(id)) {
                 open(waiting.remove(i), id);
                 return 1;
             }

@@ -12,9 +12,8 @@ import io.venation.link.LinkSink;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.Worker;
 import io.venation.link.internal.proof.HeadSigner;
-import io.venation.link.internal.proof.Signers;
 import io.venation.link.internal.wire.RefusedDatagrams;
-import io.venation.seal.ResultCode;
+import io.venation.seal.FrameVerifier;
 import io.venation.session.SessionException;
 import io.venation.store.StoreException;
 import java.io.IOException;
@@ -33,8 +32,7 @@ public final class SinkStream implements AutoCloseable {
     final Retry retry = new Retry(this::report);
 
     private final Environment env;
-    private final Signers signers;
-    private final Worker forcer;
+    private final Disks disks;
     private final String logPrefix;
     private final RefusedDatagrams refused = new RefusedDatagrams();
     private UnprovenReceipts unproven = new UnprovenReceipts();
@@ -42,7 +40,12 @@ public final class SinkStream implements AutoCloseable {
     /** Null before the first connection of a new copy. */
     private FrameJournal journal;
 
+    // null without a journal
+    private Disk disk;
+    private Worker forcer;
+    private Pipeline pipeline;
     private Force force;
+
     /** Null without a journal, and if the sessions use no keys. */
     private HeadSigner signer;
 
@@ -66,15 +69,9 @@ public final class SinkStream implements AutoCloseable {
     /** Null unless a new connection would fail for the same reason. */
     private Exception finalFailure;
 
-    SinkStream(
-            final Environment env,
-            final LinkSink.Copy copy,
-            final Signers signers,
-            final Worker forcer,
-            final boolean isAlone) {
+    SinkStream(final Environment env, final LinkSink.Copy copy, final Disks disks, final boolean isAlone) {
         this.env = env;
-        this.signers = signers;
-        this.forcer = forcer;
+        this.disks = disks;
         name = copy.stream();
         options = copy.options();
         directory = options.directory();
@@ -83,8 +80,11 @@ public final class SinkStream implements AutoCloseable {
         logPrefix = isAlone ? "" : PrintableText.of(name) + ": ";
     }
 
-    /** Opens the journal if it exists, and is not open yet. */
+    /** Opens the journal if it exists, and is not open yet. Waits until the workers have appended their frames. */
     void open() throws IOException {
+        if (pipeline != null) {
+            pipeline.reset();
+        }
         if (damage != null) {
             close();
             journal = null;
@@ -92,30 +92,62 @@ public final class SinkStream implements AutoCloseable {
             unproven = new UnprovenReceipts();
         }
         if (journal == null && JournalDirectory.hasJournal(directory)) {
-            use(FrameJournal.open(directory, env.kernels(), env.epochClock(), true));
+            use(FrameJournal.open(directory, env.newKernels(), env.epochClock(), true));
         }
     }
 
     void create(final SegmentHeader header) throws IOException {
-        use(FrameJournal.create(directory, header, env.kernels(), env.epochClock(), true));
+        use(FrameJournal.create(directory, header, env.newKernels(), env.epochClock(), true));
     }
 
     private void use(final FrameJournal opened) {
         journal = opened;
+        disk = disks.join(directory);
+        final Disk.Crew crew = disk.nextCrew();
+        forcer = crew.forcer();
+        pipeline = new Pipeline(env, directory, journal, disk, crew);
         force = new Force(journal, forcer);
-        signer = signers.add(directory, journal.control(), this::report);
+        signer = disk.signers.add(directory, journal.control(), this::report);
     }
 
-    /** Appends verified frames, which are {@link SealedFrameLayout#STRIDE} apart. */
+    /** Takes frames that are {@link SealedFrameLayout#STRIDE} apart, and not verified yet. Returns false if they must wait. */
+    boolean offer(final FrameVerifier verifier, final long address, final int count, final boolean mayDefer) {
+        pipeline.requireNoFailure();
+        final boolean prefersWorkers = mayDefer && (count >= env.handOverCount() || disks.areSeveral());
+        // A change of the role stays in this thread.
+        if (!pipeline.isEmpty()
+                || (prefersWorkers && !heals && journal.control().isCopy())) {
+            return pipeline.handOver(address, count);
+        }
+        final long first = journal.next();
+        final int goodCount = pipeline.verify(verifier, address, count);
+        if (goodCount > 0) {
+            append(address, goodCount);
+        }
+        Pipeline.requireGood(verifier, first, count, goodCount);
+        return true;
+    }
+
+    /** Appends verified frames in this thread. */
     void append(final long address, final int count) {
         if (!heals) {
             journal.becomeCopy();
         }
-        final long result = journal.append(address, SealedFrameLayout.STRIDE, count);
-        if (result < 0) {
-            throw new SessionException(
-                    directory + (result == ResultCode.DISK_FULL ? ": the disk is full" : ": the disk has failed"));
-        }
+        pipeline.append(address, count);
+    }
+
+    Pipeline pipeline() {
+        return pipeline;
+    }
+
+    /** Returns whether its disk hangs, and would hold up the streams on other disks. */
+    boolean isAvoided() {
+        return disk != null && disks.avoids(disk);
+    }
+
+    /** Returns whether a new lane would not wait for the workers. */
+    boolean isAtRest() {
+        return !isAvoided() && (pipeline == null || pipeline.isEmpty());
     }
 
     /** See {@link Force#request}. */
@@ -124,7 +156,7 @@ public final class SinkStream implements AutoCloseable {
             throw damage;
         }
         try {
-            force.request();
+            force.request(pipeline.writtenEnd());
         } catch (final StoreException e) {
             damage = e;
             throw e;
@@ -157,7 +189,7 @@ public final class SinkStream implements AutoCloseable {
 
     /** Returns whether the source has been sent the position after all frames, or cannot be told. */
     public boolean isReported() {
-        return reported < 0 || reported == journal.next();
+        return reported < 0 || reported == pipeline.takenEnd();
     }
 
     public boolean needsRewind() {
@@ -226,10 +258,10 @@ public final class SinkStream implements AutoCloseable {
     Path rewind(final long fork, final Lineage lineage) throws IOException {
         useRewind();
         forcer.finish();
-        signers.remove(signer);
+        disk.signers.remove(signer);
         final Path tail = journal.rewind(fork, lineage).tail(directory);
         unproven = new UnprovenReceipts();
-        signer = signers.add(directory, journal.control(), this::report);
+        signer = disk.signers.add(directory, journal.control(), this::report);
         return tail;
     }
 
@@ -283,8 +315,13 @@ public final class SinkStream implements AutoCloseable {
     /** Forces the journal to disk, and releases it for other processes. */
     @Override
     public void close() {
-        forcer.finish();
-        signers.remove(signer);
+        if (disk != null) {
+            pipeline.reset();
+            forcer.finish();
+            disk.signers.remove(signer);
+            disks.leave(disk);
+            disk = null;
+        }
         CloseHelper.quietClose(journal);
     }
 }

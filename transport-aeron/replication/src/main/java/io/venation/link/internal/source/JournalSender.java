@@ -8,11 +8,11 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.JournalGap;
 import io.venation.journal.JournalReader;
 import io.venation.link.LinkSource;
-import io.venation.link.internal.wire.FrameOutput;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.RepairExchange;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.session.SessionException;
+import io.venation.session.internal.FrameOutput;
 import java.io.IOException;
 import org.agrona.CloseHelper;
 

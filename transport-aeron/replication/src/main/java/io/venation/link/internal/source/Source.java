@@ -74,7 +74,7 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
         this.env = env;
         this.site = site;
         this.log = log;
-        signers = new Signers(env);
+        signers = new Signers(env, env.workers().apply(Signers.WORKER_NAME));
         scrub = new Scrub(env);
     }
 

@@ -6,22 +6,15 @@ import io.venation.session.PathStatus;
 import io.venation.session.Session;
 import io.venation.session.SessionException;
 import io.venation.session.SessionHandler;
+import io.venation.session.internal.FrameStream;
 import java.io.IOException;
-import org.agrona.DirectBuffer;
 import org.agrona.sbe.MessageEncoderFlyweight;
 
 /**
  * One end of a connection: ordered messages in both directions, and a stream of bytes with frames from the source to the sink. It calls
  * a {@link SessionHandler}. Methods without a comment do the same as those of {@link Session}. One thread.
  */
-public interface Channel {
-    /** Receives parts of the frame stream. */
-    @FunctionalInterface
-    interface FrameBytes {
-        /** Returns false to get the same part again in the next poll. */
-        boolean onBytes(DirectBuffer buffer, int offset, int length);
-    }
-
+public interface Channel extends FrameStream {
     /** Connects a sink to its source. */
     @FunctionalInterface
     interface Dialer {
@@ -72,15 +65,6 @@ public interface Channel {
 
     void close();
 
-    /** Appends bytes to the frame stream. Returns false if the sink must read first, and throws if it is gone. */
-    boolean offerFrames(DirectBuffer buffer, int offset, int length);
-
-    /** Returns the bytes of the frame stream that fit into one datagram. */
-    int fragmentLength();
-
-    /** Returns how many bytes the frame stream can take now. */
-    long frameWindow();
-
     /** Releases the frame stream of a source. */
     void closeFrames();
 
@@ -89,9 +73,6 @@ public interface Channel {
 
     /** Examines the frame stream of a source. Call it once in each beat, with the measured line or null. */
     Delivery delivery(LineStatus line);
-
-    /** Passes the arrived parts of the frame stream to a receiver, which is the same in each call. */
-    void pollFrames(FrameBytes receiver);
 
     /** Returns a number that rises with each received part. */
     long framePosition();

@@ -1,2 +1,2 @@
-/** Contains what both ends of a connection share: the channel, its lanes, the frame stream and the repair. */
+/** Contains what both ends of a connection share: the channel, its lanes and the repair. */
 package io.venation.link.internal.wire;

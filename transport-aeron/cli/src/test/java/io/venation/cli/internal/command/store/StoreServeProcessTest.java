@@ -108,7 +108,7 @@ final class StoreServeProcessTest {
             assertEquals(1, first.get("roots_complete"));
             assertTrue((int) first.get("frames_fetched") > LARGE / 12_288, first.toString());
             assertTrue((int) first.get("round_trips") < 20, first.toString());
-            assertTrue((int) first.get("wire_bytes") > (int) first.get("bytes_fetched"), first.toString());
+            assertTrue((int) first.get("wire_bytes") > LARGE, first.toString());
             assertRestores(target);
 
             Files.writeString(tree.resolve("small"), "other");
@@ -272,7 +272,7 @@ final class StoreServeProcessTest {
                             .toList());
             assertTrue((int) first.get("frames_fetched") > LARGE / 12_288, first.toString());
             assertTrue((int) first.get("round_trips") < 60, first.toString());
-            assertTrue((int) first.get("wire_bytes") > (int) first.get("bytes_fetched"), first.toString());
+            assertTrue((int) first.get("wire_bytes") > LARGE, first.toString());
             assertEquals(first.get("end"), first.get("sequence"));
             assertRestores(target);
 

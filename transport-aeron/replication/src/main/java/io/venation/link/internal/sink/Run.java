@@ -1,0 +1,110 @@
+package io.venation.link.internal.sink;
+
+import io.venation.frame.OffHeap;
+import io.venation.frame.SealedFrameLayout;
+import io.venation.hashing.FrameKernels;
+import io.venation.internal.DirectMemory;
+import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalReader;
+import io.venation.receipt.Suite;
+import io.venation.seal.FrameVerifier;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Holds a copy of adjacent frames of one stream, while workers verify and append them.
+ *
+ * <p>The thread of the sink fills it, and reads the result when it {@link #isDone}. Whichever worker comes first verifies it. So the
+ * writer needs no second worker, and never waits for one that has not begun.
+ */
+final class Run {
+    private static final int STRIDE = SealedFrameLayout.STRIDE;
+
+    final Runnable verifying = this::verify;
+    final Runnable writing = this::write;
+
+    /** Null while the run is free. */
+    Pipeline pipeline;
+
+    FrameVerifier verifier;
+    long first;
+    int count;
+    int goodCount;
+    /** That of {@link FrameJournal#append}. */
+    long result;
+
+    Throwable failure;
+
+    private final UnsafeBuffer frames = DirectMemory.allocate(JournalReader.BATCH_LIMIT * STRIDE);
+    private final long address = frames.addressOffset() + SealedFrameLayout.HEADER_LENGTH;
+    private final FrameKernels kernels;
+    private Suite suite;
+    private FrameJournal journal;
+    private Thread requester;
+    private boolean isVerified = true;
+    private volatile boolean isDone;
+
+    Run(final FrameKernels kernels) {
+        this.kernels = kernels;
+    }
+
+    synchronized void fill(final FrameJournal target, final long from, final long sequence, final int frameCount) {
+        if (!target.suite().equals(suite)) {
+            trim();
+            suite = target.suite();
+            verifier = new FrameVerifier(kernels, suite);
+        }
+        OffHeap.copy(from, address, (frameCount - 1L) * STRIDE + SealedFrameLayout.LENGTH);
+        journal = target;
+        first = sequence;
+        count = frameCount;
+        goodCount = 0;
+        result = 0;
+        failure = null;
+        requester = Thread.currentThread();
+        isVerified = false;
+        isDone = false;
+    }
+
+    private synchronized void verify() {
+        if (!isVerified) {
+            isVerified = true;
+            try {
+                goodCount = Long.numberOfTrailingZeros(~verifier.verify(address, STRIDE, count, first, true));
+            } catch (final RuntimeException | Error e) {
+                failure = e;
+            }
+        }
+    }
+
+    private void write() {
+        verify();
+        try {
+            if (goodCount > 0 && journal.next() == first) { // otherwise an earlier run has failed
+                result = journal.append(address, STRIDE, goodCount);
+            }
+        } catch (final RuntimeException | Error e) {
+            failure = e;
+        }
+        journal.releaseThread();
+        final Thread waiting = requester;
+        isDone = true;
+        LockSupport.unpark(waiting); // ends the sleep of its idle strategy
+    }
+
+    boolean isDone() {
+        return isDone;
+    }
+
+    private void trim() {
+        if (verifier != null) {
+            verifier.trim();
+        }
+    }
+
+    /** Frees the memory. The workers must have finished. */
+    void close() {
+        trim();
+        DirectMemory.free(frames);
+    }
+}
