@@ -95,7 +95,7 @@ final class TryCommandTest {
 
     /** The password is for the keys of the user, not for those of the trial. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldIgnoreAPasswordAndDeleteTheNodesAfterASignal() throws Exception {
         final Map<String, String> environment = Map.of(PasswordOption.PASSWORD_VARIABLE, "open sesame");
         try (Forked run = Forked.start(List.of(), environment, "try", "nodes", "--nodes", "2", "--port", "0");

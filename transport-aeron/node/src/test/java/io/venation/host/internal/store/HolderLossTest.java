@@ -213,6 +213,7 @@ final class HolderLossTest extends HolderNodes {
 
     /** Such a node cannot tell the ledger. Neither can one that stops directly after the removal. */
     @Test
+    @Tag("long")
     void shouldNoticeThatANodeWithoutAStoreHasRemovedAHolder() throws Exception {
         final VenationNode first = launch(1, null);
         final VenationNode lost = launch(2, first.invite(TimeUnit.HOURS.toMillis(1)));

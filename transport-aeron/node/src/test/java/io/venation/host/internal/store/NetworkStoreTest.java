@@ -133,7 +133,7 @@ final class NetworkStoreTest extends HolderNodes {
      * node accepts puts with an older one.
      */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldStoreFilesAfterARecoveryOfTheLedger() throws Exception {
         final VenationNode first = launch(1, null);
         final VenationNode second = launch(2, first.invite(TimeUnit.HOURS.toMillis(1)));
@@ -194,7 +194,7 @@ final class NetworkStoreTest extends HolderNodes {
 
     /** The second file waits for space. If it got the reserve, the sweep could not write its marks. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void shouldSweepAFullDisk() throws Exception {
         contents = file(LONG_LENGTH);
         final Path disk = Files.createDirectories(folder.resolve("1/frames"));
