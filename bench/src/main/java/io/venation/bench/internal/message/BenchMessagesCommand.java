@@ -1,7 +1,5 @@
 package io.venation.bench.internal.message;
 
-import io.venation.aeron.PlaneContext;
-import io.venation.bench.internal.measure.Datagrams;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.bench.internal.measure.RoundsCommand;
 import io.venation.cli.Console;
@@ -33,7 +31,7 @@ import picocli.CommandLine.ParameterException;
             "Parts:",
             "  ipc         rate between two threads, and that of plain Aeron",
             "  journal     rate with fsync, and that of Chronicle Queue without",
-            "  replicated  rate to a second site, and that of Kafka",
+            "  replicated  rate to a second site (--mtu 1440), and that of Kafka",
             "  round-trip  time of a lone message over IPC, and that of a frame",
             "  disk        space of messages under load, and of lone ones",
             "  idle        memory and processor of many streams, and of one (Linux)",
@@ -51,6 +49,9 @@ import picocli.CommandLine.ParameterException;
         })
 public final class BenchMessagesCommand extends RoundsCommand {
     static final String KAFKA_BUILD = "mvn -Pkafka -pl bench -am -DskipTests package";
+
+    /** With the headers of encryption, UDP and IP, such a datagram fills a packet of 1,500 bytes. */
+    private static final int ETHERNET_MTU = 1_440;
 
     private enum Part {
         IPC,
@@ -225,10 +226,7 @@ public final class BenchMessagesCommand extends RoundsCommand {
             case IPC -> IpcRate.measure(plan, output);
             case JOURNAL -> JournalRate.measure(plan, output);
             case REPLICATED ->
-                new ReplicatedRate(
-                                mtu.bytes() == 0 ? Datagrams.loopbackMtu(new PlaneContext()) : mtu.bytes(),
-                                kafkaLib,
-                                kafkaBatchLength)
+                new ReplicatedRate(mtu.bytes() == 0 ? ETHERNET_MTU : mtu.bytes(), kafkaLib, kafkaBatchLength)
                         .measure(plan, output);
             case ROUND_TRIP -> RoundTrip.measure(plan, output, otherLib);
             case IPC_DELAY -> IpcDelay.measure(plan, output, otherLib);
