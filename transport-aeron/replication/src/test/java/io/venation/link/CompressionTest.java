@@ -7,12 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import io.venation.MemoryFolder;
+import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.link.internal.ZstdCodec;
 import io.venation.message.MessageLimits;
+import io.venation.message.internal.BlockWriter;
+import io.venation.message.internal.MessageEncoder;
+import io.venation.message.internal.StreamEnd;
+import io.venation.receipt.Suite;
+import io.venation.seal.FrameSealer;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -202,5 +210,31 @@ final class CompressionTest {
         for (final String text : List.of("", "gzip", "zstd:", "zstd:0", "zstd:20", "zstd:-1")) {
             assertThrows(IllegalArgumentException.class, () -> Compression.parse(text));
         }
+    }
+
+    @Test
+    void shouldAllocateNothingToPackAndCompressAMessage() throws IOException {
+        ZstdCodec.load();
+        final MessageEncoder encoder = new MessageEncoder(
+                new FrameSealer(Kernels.select(), Suite.DEFAULT, true),
+                StreamEnd.empty(0),
+                Long.MAX_VALUE,
+                new BlockWriter(new ZstdCodec(), 1));
+        final UnsafeBuffer message = new UnsafeBuffer(new byte[1_000]);
+        final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long allocated = -1;
+        for (int round = 0;
+                round < 60 && allocated != 0;
+                round++) { // the first rounds include the work of the compilers
+            final long before = threads.getCurrentThreadAllocatedBytes();
+            for (int turn = 0; turn < 400; turn++) {
+                for (int i = 0; i < 20; i++) {
+                    assertTrue(encoder.add(message, 0, message.capacity(), i));
+                }
+                assertEquals(1, encoder.seal(0));
+            }
+            allocated = threads.getCurrentThreadAllocatedBytes() - before;
+        }
+        assertEquals(0, allocated);
     }
 }

@@ -80,6 +80,17 @@ final class MessageSenderTest {
     }
 
     @Test
+    void shouldSendABatchThatHasWaitedLongEnoughWithoutTheAgent() {
+        for (int i = 0; i < 4; i++) {
+            offer(100);
+        }
+        assertEquals(List.of(1), counts);
+        nowNs += 10_000;
+        offer(100);
+        assertEquals(List.of(1, 4), counts);
+    }
+
+    @Test
     void shouldReportATicketOnlyAfterItsLastFrame() {
         final Random random = new Random(1);
         for (int i = 0; i < 500; i++) {
