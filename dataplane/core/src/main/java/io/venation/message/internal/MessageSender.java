@@ -92,6 +92,7 @@ public final class MessageSender {
     private int sealedCount;
     private int sentCount;
     private long packedTicket;
+    private int offeredBatchCount;
     /** Bytes of the batch before the last direct message. An offer reads it without the lock. A stale value only changes which thread sends. */
     private int earlierLength;
 
@@ -249,6 +250,7 @@ public final class MessageSender {
                 && options.nanoClock().nanoTime() - burstEndNs >= length * WAIT_NS_PER_BYTE
                 && !(isScheduled && isStalled)
                 && tryLock()) {
+            offeredBatchCount++;
             sendAndUnlock();
         } else if (!isScheduled) {
             schedule();
@@ -268,6 +270,11 @@ public final class MessageSender {
     /** Returns whether the last attempt has sent nothing, because the outlet is full or a claim is open. Any thread. */
     boolean isStalled() {
         return isStalled;
+    }
+
+    /** Returns how many batches the offers have sent themselves. The value can be stale, and overflows. */
+    int offeredBatchCount() {
+        return offeredBatchCount;
     }
 
     /** Returns a number for the claim that has held up all later messages for a time, or -1. Any thread. */

@@ -14,6 +14,9 @@ import org.agrona.ErrorHandler;
  */
 public final class SendingThread implements AutoCloseable {
     private static final int NAP_COUNT = 8;
+    /** While the offers send their own batches, each nap only takes a core from them. */
+    private static final long STEADY_NAP_NS = 200_000;
+
     private static final long RETRY_NS = 1_000_000;
 
     private final WakingThread thread;
@@ -22,6 +25,7 @@ public final class SendingThread implements AutoCloseable {
     private volatile MessageSender[] senders = {};
     private long claimPatienceNs = Long.MAX_VALUE;
     private volatile boolean needsWaking;
+    private int seenBatchCount;
 
     /** Prepares a daemon thread, which starts with the first sender. The handler gets the errors of outlets. */
     public SendingThread(final String name, final ErrorHandler errorHandler) {
@@ -69,13 +73,24 @@ public final class SendingThread implements AutoCloseable {
                 hasWorked = true;
             } else if (napsLeft > 0) {
                 napsLeft--;
-                LockSupport.parkNanos(1);
+                nap();
             } else if (sleep()) {
                 hasWorked = false;
             } else {
                 napsLeft = NAP_COUNT;
             }
         }
+    }
+
+    /** One batch can be the start of a burst, whose rest needs this thread soon. */
+    private void nap() {
+        int count = 0;
+        for (final MessageSender sender : senders) {
+            count += sender.offeredBatchCount();
+        }
+        final boolean isSteady = count - seenBatchCount > 1;
+        seenBatchCount = count;
+        LockSupport.parkNanos(isSteady ? STEADY_NAP_NS : 1);
     }
 
     /** Sends one batch of each scheduled sender, and returns the number of frames. Any thread. */

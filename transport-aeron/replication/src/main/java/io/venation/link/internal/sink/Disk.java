@@ -44,7 +44,7 @@ final class Disk implements AutoCloseable {
         this.env = env;
         for (int i = 0; i < CREW_COUNT; i++) {
             crews.add(new Crew(
-                    worker("venation-check-" + i), worker("venation-write-" + i), worker("venation-link-force")));
+                    worker("venation-check" + i), worker("venation-write" + i), worker("venation-link-force")));
         }
         signers = new Signers(env, worker(Signers.WORKER_NAME));
         seenTasks = new long[workers.size()];
