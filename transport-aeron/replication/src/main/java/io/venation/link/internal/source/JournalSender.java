@@ -41,6 +41,8 @@ final class JournalSender implements AutoCloseable {
 
     /** First sequence of the last segment whose payloads have their original lengths. */
     private long checkedSegment = JournalControl.NOT_DAMAGED;
+    /** That of a segment with a changed length, which has waited for a repair. */
+    private long awaitedSegment = JournalControl.NOT_DAMAGED;
 
     JournalSender(final SourceLane lane, final RepairExchange repair, final long next, final boolean deduplicates) {
         this.lane = lane;
@@ -75,7 +77,9 @@ final class JournalSender implements AutoCloseable {
         if (deduplicates && !lane.canSend()) {
             return 0;
         }
-        checkLengths();
+        if (!checkLengths()) {
+            return 0;
+        }
         final int count = sent.read(next, control.durable(), output.slot(0), output.stride());
         lane.requireSameJournal();
         if (count == JournalReader.NOT_KEPT) {
@@ -111,16 +115,25 @@ final class JournalSender implements AutoCloseable {
         return true;
     }
 
-    private void checkLengths() throws IOException {
+    /** Ends the lane if the next segment is damaged. Returns false while the sink first repairs earlier frames. */
+    private boolean checkLengths() throws IOException {
         final long segment = control.header().segmentOf(next);
-        if (segment != checkedSegment) {
-            checkedSegment = segment;
-            if (repair.hasChangedLength(segment)) {
-                control.damaged(segment);
-                throw new SessionException(
-                        "the length of a payload after frame " + segment + " is damaged at the source");
-            }
+        if (segment == checkedSegment) {
+            return true;
         }
+        if (segment == awaitedSegment && repair.isBusy()) {
+            return false;
+        }
+        if (!repair.hasChangedLength(segment)) {
+            checkedSegment = segment;
+            return true;
+        }
+        control.damagedAgain(segment);
+        if (segment == awaitedSegment || !repair.isBusy()) {
+            throw new SessionException("the length of a payload after frame " + segment + " is damaged at the source");
+        }
+        awaitedSegment = segment;
+        return false;
     }
 
     /** Ends the lane. If this journal has never received the next frames, the sink gets all frames before them first. */
