@@ -1,5 +1,6 @@
 package io.venation.link.internal.sim;
 
+import java.util.Arrays;
 import io.venation.codec.link.DurableDecoder;
 import io.venation.codec.link.FollowReplyDecoder;
 import io.venation.codec.link.FollowRequestDecoder;
@@ -77,7 +78,10 @@ final class Audit {
         if (state != null
                 && Holdings.firstSequence(file) < state.first
                 && Holdings.firstSequence(file) >= site.heldFrom) {
-            world.messages.find(host.disk.read(file), ids);
+            final byte[] bytes = host.disk.read(file);
+            // A deletion before the hold can have taken the start of a message.
+            final int start = Holdings.firstSequence(file) == site.heldFrom ? Messages.firstStart(bytes) : 0;
+            world.messages.find(Arrays.copyOfRange(bytes, start, bytes.length), ids);
         }
         ids.stream().mapToObj(world.messages::get).forEach(message -> {
             if (!site.consumer.received.get(message.id) && !site.isDamaged) {

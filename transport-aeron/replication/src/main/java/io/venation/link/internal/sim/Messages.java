@@ -14,6 +14,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Creates messages that differ from all others, and recognizes them in readers and in files. */
 final class Messages {
     private static final int MARK = 0xA7E5_C39B;
+    private static final int WHOLE_MAGIC = 'V' | ('M' << 8) | (1 << 16);
     private static final int BLOCK_MAGIC = 'V' | ('M' << 8) | (2 << 16);
     private static final int BLOCK_HEADER_LENGTH = 40;
     private static final int TOKEN_LENGTH = Long.BYTES;
@@ -109,6 +110,19 @@ final class Messages {
                 }
             }
         }
+    }
+
+    /** Returns the offset of the first frame in a segment that does not continue a message or a block. */
+    static int firstStart(final byte[] file) {
+        final UnsafeBuffer buffer = new UnsafeBuffer(file);
+        for (int offset = 0; offset + BLOCK_HEADER_LENGTH <= file.length; offset++) {
+            final int magic = buffer.getInt(offset);
+            final boolean isPart = magic == (WHOLE_MAGIC | 1 << 24) || isBlock(buffer, offset);
+            if (magic == WHOLE_MAGIC || (isPart && buffer.getInt(offset + 36) == 0)) {
+                return offset;
+            }
+        }
+        return file.length;
     }
 
     private static boolean isBlock(final UnsafeBuffer file, final int offset) {
