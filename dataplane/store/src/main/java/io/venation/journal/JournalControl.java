@@ -5,6 +5,7 @@ import io.venation.codec.journal.SegmentHeaderEncoder;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.internal.SystemLock;
+import io.venation.journal.internal.DiskMonitors;
 import io.venation.journal.internal.FrameEntry;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.Refusals;
@@ -96,6 +97,8 @@ public final class JournalControl implements AutoCloseable {
 
     private static final VarHandle LONG = ValueLayout.JAVA_LONG.varHandle();
 
+    private static final DiskMonitors MONITORS = new DiskMonitors();
+
     /**
      * A position of the journal.
      *
@@ -141,49 +144,55 @@ public final class JournalControl implements AutoCloseable {
     }
 
     /** Creates the file, and keeps the values of an existing one. */
-    static synchronized JournalControl create(
+    static JournalControl create(
             final Path directory, final SegmentHeader header, final SegmentFormat format, final StoreFiles files)
             throws IOException {
-        final Path path = directory.resolve(NAME);
-        try (FileChannel channel =
-                StoreFiles.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            if (channel.size() < LENGTH) {
-                StoreFiles.writeZeroes(channel, channel.size(), LENGTH - channel.size());
+        synchronized (MONITORS.of(directory)) { // see peer()
+            final Path path = directory.resolve(NAME);
+            try (FileChannel channel = StoreFiles.open(
+                    path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+                if (channel.size() < LENGTH) {
+                    StoreFiles.writeZeroes(channel, channel.size(), LENGTH - channel.size());
+                }
+                final long hasMessages = format.content == StreamContent.MESSAGES ? ALL_BITS : 0;
+                StoreFiles.write(channel, ByteBuffer.allocate(Long.BYTES).putLong(0, hasMessages), MESSAGES_OFFSET);
+                StoreFiles.write(channel, header.page(format), 0);
+                files.force(path, channel);
+                JournalDirectory.keepOwner(path);
+                return new JournalControl(directory, channel, header, FileChannel.MapMode.READ_WRITE);
             }
-            final long hasMessages = format.content == StreamContent.MESSAGES ? ALL_BITS : 0;
-            StoreFiles.write(channel, ByteBuffer.allocate(Long.BYTES).putLong(0, hasMessages), MESSAGES_OFFSET);
-            StoreFiles.write(channel, header.page(format), 0);
-            files.force(path, channel);
-            JournalDirectory.keepOwner(path);
-            return new JournalControl(directory, channel, header, FileChannel.MapMode.READ_WRITE);
         }
     }
 
     /** Returns whether the creation of the file was interrupted: {@link #create} writes its first page last. */
-    static synchronized boolean isUnfinished(final Path path) throws IOException {
-        final ByteBuffer page = ByteBuffer.allocate(SegmentHeader.PAGE_LENGTH);
-        try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.READ)) {
-            StoreFiles.read(channel, page, 0);
+    static boolean isUnfinished(final Path path) throws IOException {
+        synchronized (MONITORS.of(path.toAbsolutePath().getParent())) { // see peer()
+            final ByteBuffer page = ByteBuffer.allocate(SegmentHeader.PAGE_LENGTH);
+            try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.READ)) {
+                StoreFiles.read(channel, page, 0);
+            }
+            page.flip();
+            return page.equals(ByteBuffer.allocate(page.limit()));
         }
-        page.flip();
-        return page.equals(ByteBuffer.allocate(page.limit()));
     }
 
     /** Maps the file. Returns null if it is missing or damaged. */
-    static synchronized JournalControl openOrNull(final Path directory) throws IOException {
-        final Path path = directory.resolve(NAME);
-        final boolean isWritable = Files.isWritable(path);
-        try (FileChannel channel = StoreFiles.openExisting(path, isWritable)) {
-            final SegmentHeader header = SegmentHeader.read(path, channel);
-            return header == null || channel.size() < LENGTH
-                    ? null
-                    : new JournalControl(
-                            directory,
-                            channel,
-                            header,
-                            isWritable ? FileChannel.MapMode.READ_WRITE : FileChannel.MapMode.READ_ONLY);
-        } catch (final NoSuchFileException e) {
-            return null;
+    static JournalControl openOrNull(final Path directory) throws IOException {
+        synchronized (MONITORS.of(directory)) { // see peer()
+            final Path path = directory.resolve(NAME);
+            final boolean isWritable = Files.isWritable(path);
+            try (FileChannel channel = StoreFiles.openExisting(path, isWritable)) {
+                final SegmentHeader header = SegmentHeader.read(path, channel);
+                return header == null || channel.size() < LENGTH
+                        ? null
+                        : new JournalControl(
+                                directory,
+                                channel,
+                                header,
+                                isWritable ? FileChannel.MapMode.READ_WRITE : FileChannel.MapMode.READ_ONLY);
+            } catch (final NoSuchFileException e) {
+                return null;
+            }
         }
     }
 
@@ -253,7 +262,7 @@ public final class JournalControl implements AutoCloseable {
 
     SiteState update(final Consumer<SiteState> change, final StoreFiles files) throws IOException {
         requireInPlace();
-        synchronized (JournalControl.class) { // see peer()
+        synchronized (MONITORS.of(directory)) { // see peer()
             try (FileChannel file = StoreFiles.open(directory.resolve(NAME), StandardOpenOption.WRITE);
                     SystemLock _ = SystemLock.take(file)) {
                 return keeper.update(change, files);
@@ -286,7 +295,7 @@ public final class JournalControl implements AutoCloseable {
 
     /** Restores the length and the header of the file. No other process can open it without them. */
     void restoreFile() throws IOException {
-        synchronized (JournalControl.class) { // see peer()
+        synchronized (MONITORS.of(directory)) { // see peer()
             requireInPlace();
             final Path path = directory.resolve(NAME);
             try (FileChannel file = StoreFiles.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
@@ -511,7 +520,7 @@ public final class JournalControl implements AutoCloseable {
     /** Makes all values durable. */
     void force(final StoreFiles files) throws IOException {
         final Path path = directory.resolve(NAME);
-        synchronized (JournalControl.class) { // closing the file would release the lock of another thread
+        synchronized (MONITORS.of(directory)) { // closing the file would release the lock of another thread
             try (FileChannel file = StoreFiles.open(path, StandardOpenOption.WRITE)) {
                 set(FILES_OFFSET, fileChanges()); // after a failed force, the system treats the page as clean
                 files.force(path, file);
@@ -838,7 +847,7 @@ public final class JournalControl implements AutoCloseable {
     public PeerStatus peer(final String name) {
         // A POSIX lock excludes other processes, but not other threads.
         // The system also releases it if any thread closes this file.
-        synchronized (JournalControl.class) {
+        synchronized (MONITORS.of(directory)) {
             try (FileChannel file = StoreFiles.open(directory.resolve(NAME), StandardOpenOption.WRITE);
                     SystemLock _ = SystemLock.take(file)) {
                 return peers.findOrAdd(name);

@@ -27,10 +27,10 @@ public final class ZstdCodec implements BlockCodec {
                         "compressed messages need Zstandard. Add the dependency com.github.luben:zstd-jni", e);
             } catch (final LinkageError e) {
                 throw new IOException(
-                        "compressed messages need Zstandard, which does not load: "
-                                + String.valueOf(e.getMessage()).replaceAll("\\s+", " ")
-                                + ". Its library is unpacked into the temporary directory. If that is full or forbids"
-                                + " programs, choose another one with the JVM option -DZstdTempFolder=DIR",
+                        "compressed messages need Zstandard, which does not load. Its library is unpacked into the temporary"
+                                + " directory. If that is full or forbids programs, choose another one with"
+                                + " JAVA_TOOL_OPTIONS=-DZstdTempFolder=DIR. Cause: "
+                                + String.valueOf(e.getMessage()).replaceAll("\s+", " "),
                         e);
             }
         }

@@ -2,6 +2,7 @@ package io.venation.link.internal.proof;
 
 import io.venation.internal.SystemLock;
 import io.venation.journal.SegmentFiles;
+import io.venation.journal.internal.DiskMonitors;
 import io.venation.security.NodeId;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
@@ -18,11 +19,13 @@ import java.util.List;
  * different processes can write to it.
  */
 public final class SignedHeads {
+    private static final DiskMonitors MONITORS = new DiskMonitors();
+
     private SignedHeads() {}
 
     /** Returns the statements about a segment. Their signatures are not checked. */
     public static List<SignedHead> read(final Path directory, final long firstSequence) throws IOException {
-        synchronized (SignedHeads.class) { // closing a file releases the locks of other threads on it
+        synchronized (MONITORS.of(directory)) { // closing a file releases the locks of other threads on it
             try (FileChannel file =
                     StoreFiles.open(SegmentFiles.headsPath(directory, firstSequence), StandardOpenOption.READ)) {
                 return read(file);
@@ -74,7 +77,7 @@ public final class SignedHeads {
      * must then sign again.
      */
     static SignedHead clean(final Path directory, final long firstSequence, final NodeId node) throws IOException {
-        synchronized (SignedHeads.class) {
+        synchronized (MONITORS.of(directory)) {
             try (FileChannel file = StoreFiles.open(
                             SegmentFiles.headsPath(directory, firstSequence),
                             StandardOpenOption.READ,
@@ -101,7 +104,7 @@ public final class SignedHeads {
     /** Replaces the last statement of the node about the segment. */
     public static void write(final Path directory, final SignedHead head, final boolean isForced) throws IOException {
         final Path path = SegmentFiles.headsPath(directory, head.firstSequence());
-        synchronized (SignedHeads.class) { // the system's lock excludes other processes, but not other threads
+        synchronized (MONITORS.of(directory)) { // the system's lock excludes other processes, but not other threads
             try (FileChannel file = StoreFiles.open(
                             path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
                     SystemLock _ = SystemLock.take(file)) {

@@ -1,6 +1,5 @@
 package io.venation.link.internal.sim;
 
-import java.util.Arrays;
 import io.venation.codec.link.DurableDecoder;
 import io.venation.codec.link.FollowReplyDecoder;
 import io.venation.codec.link.FollowRequestDecoder;
@@ -8,6 +7,7 @@ import io.venation.codec.link.MessageHeaderDecoder;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.SiteState;
 import io.venation.link.internal.sim.Messages.Message;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,8 +1,7 @@
 package io.venation.link.internal.sink;
 
+import io.venation.journal.internal.DiskMonitors;
 import io.venation.link.internal.Environment;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +20,7 @@ final class Disks implements AutoCloseable {
 
     /** Returns the disk of a journal. The caller must {@link #leave} it. */
     Disk join(final Path directory) {
-        final Object id = idOf(directory);
+        final Object id = DiskMonitors.diskOf(directory);
         Disk disk =
                 disks.stream().filter(each -> id.equals(each.id)).findFirst().orElse(null);
         if (disk == null) {
@@ -37,14 +36,6 @@ final class Disks implements AutoCloseable {
         disk.id = id;
         usedCount += disk.journalCount++ == 0 ? 1 : 0;
         return disk;
-    }
-
-    private static Object idOf(final Path directory) {
-        try {
-            return Files.getAttribute(directory, "unix:dev");
-        } catch (final IOException | UnsupportedOperationException _) {
-            return directory.getFileSystem();
-        }
     }
 
     void leave(final Disk disk) {

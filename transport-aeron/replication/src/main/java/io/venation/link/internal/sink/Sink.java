@@ -202,6 +202,7 @@ public final class Sink implements AutoCloseable {
             if (retains) {
                 stream.retain(nowNs);
             }
+            stream.reportEvents();
             final Exception failure = stream.finalFailure();
             if (failure != null && site == null) {
                 if (streams.size() == 1) {

@@ -344,7 +344,7 @@ final class SinkLane extends Lane {
         }
         stream.report("the frames from " + journal().next() + " to " + (next - 1)
                 + " are missing here: the source no longer has them");
-        journal().restart(next, head);
+        stream.restart(next, head);
     }
 
     private void follow() throws IOException {

@@ -13,11 +13,14 @@ import io.venation.link.internal.Environment;
 import io.venation.link.internal.Worker;
 import io.venation.link.internal.proof.HeadSigner;
 import io.venation.link.internal.wire.RefusedDatagrams;
+import io.venation.receipt.Digest;
 import io.venation.seal.FrameVerifier;
 import io.venation.session.SessionException;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.agrona.CloseHelper;
@@ -35,6 +38,9 @@ public final class SinkStream implements AutoCloseable {
     private final Disks disks;
     private final String logPrefix;
     private final RefusedDatagrams refused = new RefusedDatagrams();
+    /** The events of the maintenance. Only the thread of the sink may log. */
+    private final Queue<String> events = new ConcurrentLinkedQueue<>();
+
     private UnprovenReceipts unproven = new UnprovenReceipts();
 
     /** Null before the first connection of a new copy. */
@@ -59,7 +65,7 @@ public final class SinkStream implements AutoCloseable {
     private boolean heals;
 
     /** Not null if the journal must be opened again. */
-    private StoreException damage;
+    private volatile StoreException damage;
 
     /** The last position that a connected source has been sent, or -1 without a lane. */
     long reported = -1;
@@ -67,7 +73,7 @@ public final class SinkStream implements AutoCloseable {
     /** Whether the journal has frames that the source's later epoch lacks. */
     boolean needsRewind;
     /** Null unless a new connection would fail for the same reason. */
-    private Exception finalFailure;
+    private volatile Exception finalFailure;
 
     SinkStream(final Environment env, final LinkSink.Copy copy, final Disks disks, final boolean isAlone) {
         this.env = env;
@@ -196,30 +202,67 @@ public final class SinkStream implements AutoCloseable {
         return needsRewind;
     }
 
+    @FunctionalInterface
+    private interface Maintenance {
+        void run(FrameJournal journal) throws IOException;
+    }
+
     /** Checks the files of the journal, and repairs its control file. */
     void check() {
-        try {
-            if (journal != null && damage == null && isInPlace()) {
-                journal.check();
-            }
-        } catch (final StoreException e) {
-            damage = e;
-        } catch (final IOException e) {
-            report(directory + ": " + FileCommitter.reason(e));
+        if (journal != null && damage == null) {
+            maintain(current -> {
+                try {
+                    current.check();
+                } catch (final StoreException e) {
+                    damage = e;
+                }
+            });
         }
     }
 
-    /** Checks that the journal is still in its directory, and applies the retention. */
+    /** Applies the retention. */
     void retain(final long nowNs) {
-        try {
-            if (journal != null && isInPlace()) {
-                journal.retain(options.retention(), TimeUnit.NANOSECONDS.toMillis(nowNs), this::report);
-                final FrameJournal current = journal;
+        final FrameJournal current = journal;
+        if (current != null) {
+            maintain(_ -> current.retain(options.retention(), TimeUnit.NANOSECONDS.toMillis(nowNs), events::add));
+            if (finalFailure == null) {
                 forcer.execute(() -> checkpoint(current));
             }
-        } catch (final IOException e) {
-            report(directory + ": " + FileCommitter.reason(e));
         }
+    }
+
+    /** Runs a task if the journal is still in its directory. Beside other disks a worker does that, because even a lookup can hang. */
+    private void maintain(final Maintenance task) {
+        final FrameJournal current = journal;
+        final Runnable guarded = () -> {
+            try {
+                if (isInPlace(current)) {
+                    task.run(current);
+                }
+            } catch (final IOException e) {
+                events.add(directory + ": " + FileCommitter.reason(e));
+            }
+        };
+        if (disks.areSeveral()) {
+            forcer.execute(guarded);
+        } else {
+            guarded.run();
+        }
+    }
+
+    /** Logs what the maintenance has found. */
+    void reportEvents() {
+        for (String event = events.poll(); event != null; event = events.poll()) {
+            report(event);
+        }
+    }
+
+    /** Continues after frames that the source no longer has. */
+    void restart(final long next, final Digest head) throws IOException {
+        if (disks.areSeveral()) {
+            forcer.finish(); // it can be applying the retention
+        }
+        journal.restart(next, head);
     }
 
     private static void checkpoint(final FrameJournal journal) {
@@ -230,9 +273,9 @@ public final class SinkStream implements AutoCloseable {
         }
     }
 
-    private boolean isInPlace() throws IOException {
+    private boolean isInPlace(final FrameJournal current) throws IOException {
         try {
-            journal.control().requireInPlace();
+            current.control().requireInPlace();
             return true;
         } catch (final StoreException e) {
             finalFailure = e;
@@ -320,6 +363,7 @@ public final class SinkStream implements AutoCloseable {
             forcer.finish();
             disk.signers.remove(signer);
             disks.leave(disk);
+            reportEvents();
             disk = null;
         }
         CloseHelper.quietClose(journal);
