@@ -9,6 +9,7 @@ import io.venation.message.internal.MessageEncoder;
 import io.venation.message.internal.StreamEnd;
 import io.venation.seal.FrameSealer;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemEpochClock;
 
@@ -147,7 +148,7 @@ public final class ExclusiveMessagePublication implements MessagePublisher, Auto
     public void close() {
         isClosing = true;
         while (isInCall.get()) {
-            Thread.yield();
+            LockSupport.parkNanos(1);
         }
         calls.close();
     }

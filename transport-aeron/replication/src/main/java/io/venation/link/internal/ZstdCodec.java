@@ -30,7 +30,7 @@ public final class ZstdCodec implements BlockCodec {
                         "compressed messages need Zstandard, which does not load. Its library is unpacked into the temporary"
                                 + " directory. If that is full or forbids programs, choose another one with"
                                 + " JAVA_TOOL_OPTIONS=-DZstdTempFolder=DIR. Cause: "
-                                + String.valueOf(e.getMessage()).replaceAll("\s+", " "),
+                                + String.valueOf(e.getMessage()).replaceAll("\\s+", " "),
                         e);
             }
         }
