@@ -55,6 +55,7 @@ public final class JournalRepair implements AutoCloseable {
     private final JournalControl control;
     private final JournalReader reader;
     private final UnprovenReceipts unproven;
+    private final FrameKernels kernels;
     private final FrameVerifier verifier;
 
     /** Failed attempts that also contained frames of other sites. */
@@ -115,6 +116,7 @@ public final class JournalRepair implements AutoCloseable {
             final FrameKernels kernels,
             final UnprovenReceipts unproven) {
         this.unproven = unproven;
+        this.kernels = kernels;
         this.directory = directory;
         this.control = control;
         reader = new JournalReader(directory, control, kernels, unproven);
@@ -450,11 +452,35 @@ public final class JournalRepair implements AutoCloseable {
                 || lastReceived.chainHead().equals(reader.chainHead(segment, lastReceived.sequence()));
     }
 
+    /** If the repair replaces frames of another history, the sites can have confirmed those. They must confirm the new ones again. */
+    private void forgetOtherHistory() throws IOException {
+        final long end = reader.segmentEnd(segment);
+        long fork = segment;
+        try (JournalReader stored = new JournalReader(directory, control, kernels)) {
+            while (otherStart == null
+                    && fork < end
+                    && !(unproven.contains(fork)
+                            && stored.readIntact(fork)
+                            && !hasSameDigest(fork, stored.address()))) {
+                fork++;
+            }
+        }
+        if (fork < end) {
+            for (final PeerStatus peer : control.peers()) {
+                if (!peer.isSource() && peer.confirmed() > fork) {
+                    peer.durable(0, peer.heardMs());
+                }
+            }
+            control.force(StoreFiles.PLAIN);
+        }
+    }
+
     private boolean moveUnproven() throws IOException {
         try (Segment file = Segment.openToWrite(directory, control, segment)) {
             if (!unproven.fitInto(file)) {
                 return false;
             }
+            forgetOtherHistory();
             unproven.moveInto(file);
             file.force(StoreFiles.PLAIN);
         }

@@ -65,7 +65,9 @@ final class SourceLane extends Lane {
     private final HistoryReplies history = new HistoryReplies(this);
     private final DurableDecoder durableReport = new DurableDecoder();
     private final BeatEncoder beat = new BeatEncoder();
+    /** The chain head at {@link #sinkDurable}, as the reply or the last report has named it. */
     private final byte[] digest = new byte[ReceiptLayout.DIGEST_LENGTH];
+
     private final byte[] ownHead = new byte[ReceiptLayout.DIGEST_LENGTH];
 
     private Request request;
@@ -92,6 +94,8 @@ final class SourceLane extends Lane {
 
     /** Whether the sink's position counts. One that knows epochs must first report it in this epoch. */
     private boolean isConfirmed;
+    /** The position that this lane has last stored. */
+    private long confirmedEnd;
     /** Reads the receipts up to the reported position. */
     private JournalReader reported;
 
@@ -377,12 +381,28 @@ final class SourceLane extends Lane {
         if (!status.isIntact()) {
             status = stream.site(name);
         }
+        if (status.confirmed() < confirmedEnd) {
+            requireSameHead();
+        }
         if (!isConfirmed && hasEpochs()) {
             status.met(channel().version(), epochId);
             stream.alert(name, null);
         }
         isConfirmed = true;
+        confirmedEnd = sinkDurable;
         status.confirm(sinkDurable, epochId, source.env.epochClock().time());
+    }
+
+    /** A repair resets the position of a site if it replaces the frames that the site has confirmed. */
+    private void requireSameHead() {
+        try {
+            if (reported.chainHead(sinkDurable, ownHead) && !Arrays.equals(ownHead, digest)) {
+                throw new SessionException(
+                        "a repair has replaced frames before " + sinkDurable + ", and the sink has the former ones");
+            }
+        } catch (final IOException e) {
+            throw new SessionException(stream.directory + ": " + source.describe(e), e);
+        }
     }
 
     @Override
