@@ -74,8 +74,6 @@
     <!-- Most tests in transport-aeron start and stop drivers and nodes, and are faster without the optimizing compiler. That compiler can
          expose races, so the profiles slow and long set level 4. -->
     <test.compiler.level>1</test.compiler.level>
-    <!-- The tests of the command mostly wait for its processes, so only the profile long raises their level. -->
-    <test.command.level>${test.compiler.level}</test.command.level>
     <!-- Level 1 would shrink the code cache to 48 MiB. ClassArchive explains the counters. -->
     <test.transport.options>-XX:TieredStopAtLevel=${test.compiler.level} -XX:ReservedCodeCacheSize=240m
       -Daeron.counters.buffer.length=1m</test.transport.options>
@@ -541,7 +539,6 @@
         <excludedGroups>long</excludedGroups>
         <kernel.tests>check</kernel.tests>
         <test.compiler.level>4</test.compiler.level>
-        <test.command.level>1</test.command.level>
       </properties>
     </profile>
     <!-- adds the tests with the tag long, and makes others longer: 100 GB, minutes, hundreds of kills; .ci/long uses it -->

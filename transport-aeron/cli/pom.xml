@@ -14,7 +14,7 @@
 
   <properties>
     <module.name>io.venation.transport.cli</module.name>
-    <test.module.options>${test.transport.options} -XX:TieredStopAtLevel=${test.command.level}</test.module.options>
+    <test.module.options>${test.transport.options}</test.module.options>
     <test.order>reversealphabetical</test.order>
     <test.processes>${test.transport.processes}</test.processes>
     <!-- the Javadoc of io.venation:transport-aeron includes this module -->
