@@ -518,6 +518,10 @@ public final class JournalControl implements AutoCloseable {
     }
 
     /** Makes all values durable. */
+    public void force() throws IOException {
+        force(StoreFiles.PLAIN);
+    }
+
     void force(final StoreFiles files) throws IOException {
         final Path path = directory.resolve(NAME);
         synchronized (MONITORS.of(directory)) { // closing the file would release the lock of another thread

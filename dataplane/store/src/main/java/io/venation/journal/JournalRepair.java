@@ -3,6 +3,7 @@ package io.venation.journal;
 import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
+import io.venation.journal.internal.Alert;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.seal.FrameVerifier;
@@ -208,6 +209,10 @@ public final class JournalRepair implements AutoCloseable {
             if (written != Result.REPAIRED) {
                 return written;
             }
+        }
+        if (isRolledBack() && hasDiverged(sequence, chainHead)) {
+            discard();
+            return Result.REFUSED;
         }
         final boolean isDamaged = read(sequence) == 0;
         if (isDamaged || (isTrusted && unproven.isUntrusted(sequence))) {
@@ -514,7 +519,7 @@ public final class JournalRepair implements AutoCloseable {
         }
         boolean isReplaced = false;
         final boolean isOtherFrame = !hasSameDigest(sequence, address);
-        if (equalBefore == sequence && (isOtherFrame ? hasProof() : differentBefore == sequence + 1)) {
+        if (equalBefore == sequence && (isOtherFrame ? mayReplaceHistory() : differentBefore == sequence + 1)) {
             write(sequence, address);
             isReplaced = true;
             if (tryFinish()) {
@@ -541,7 +546,28 @@ public final class JournalRepair implements AutoCloseable {
         return control.generation() > 0
                 && segment != control.header().firstSequence()
                 && !foreignHead.equals(headAt(segment, segment))
-                && hasProof();
+                && mayReplaceHistory();
+    }
+
+    private boolean mayReplaceHistory() throws IOException {
+        return hasProof() && !isRolledBack();
+    }
+
+    /**
+     * Returns whether this original expects the end that another site has named. That end proves nothing about the intact frames here: the
+     * original can have written them since its rollback, and only the operator can give them up.
+     */
+    private boolean isRolledBack() {
+        return control.peers().stream().anyMatch(peer -> peer.alert() == Alert.ROLLED_BACK);
+    }
+
+    /** Returns whether the frames of this segment before a sequence are intact, and lead to another chain head. */
+    private boolean hasDiverged(final long sequence, final Digest foreignHead) throws IOException {
+        final Digest own = reader.chainHead(segment, sequence);
+        return own != null
+                && !foreignHead.equals(SegmentHeader.NO_HEAD)
+                && !foreignHead.equals(own)
+                && nextDamaged(segment, sequence) == JournalControl.NOT_DAMAGED;
     }
 
     /** Computes a chain head from the start of a segment, with the header and the frames that wait for their proof. */

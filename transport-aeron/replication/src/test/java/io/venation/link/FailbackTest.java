@@ -11,7 +11,10 @@ import io.venation.link.internal.site.Promotion;
 import io.venation.store.StoreException;
 import io.venation.transfer.Turns;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,6 +97,33 @@ final class FailbackTest extends LinkSites {
             Turns.until(() -> logged("lacks frame 4, which this site has") > 0, source, sink);
         }
         assertEquals(read("b"), read("a"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 5, 2", "3, 40, 2", "16, 5, 2", "14, 5, 4", "14, 40, 2"})
+    void shouldKeepWhatARestoredOriginalHasWritten(final int commonCount, final int lostCount, final int newCount)
+            throws Exception {
+        write("a", texts("common", commonCount));
+        Files.createDirectory(folder.resolve("restored"));
+        try (Stream<Path> files = Files.list(folder.resolve("a"))) {
+            for (final Path file : files.toList()) {
+                Files.copy(file, folder.resolve("restored").resolve(file.getFileName()));
+            }
+        }
+        write("a", texts("lost", lostCount));
+        replicate("a", copy("", "b"));
+        write("restored", texts("new", newCount));
+        try (LinkSource source = source("restored");
+                LinkSink sink = sink(copy("", "b"))) {
+            Turns.until(() -> sourceLog.stream().anyMatch(line -> line.contains("do not fit")), source, sink);
+        }
+        assertTrue(sourceLog.stream().anyMatch(line -> line.contains("link promote --force")), sourceLog::toString);
+        assertTrue(sourceLog.stream().noneMatch(line -> line.contains("repaired")), sourceLog::toString);
+
+        takeOver("b");
+        replicate("b", rewinding("restored"));
+        assertEquals(read("a"), read("restored"));
+        assertEquals(texts("new", newCount), read("restored/tail-1"));
     }
 
     @Test

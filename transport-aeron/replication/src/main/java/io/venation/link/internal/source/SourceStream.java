@@ -223,14 +223,15 @@ public final class SourceStream implements AutoCloseable {
     /** Notes that a site of this epoch has frames that this original has lost. The writer stops until they are back. */
     void onLostFrames(final String peer, final JournalControl.Position end, final boolean hasMessages)
             throws IOException {
+        alert(peer, Alert.ROLLED_BACK);
         if (mayPromote(peer) && end.sequence() <= Fields.SEQUENCE_LIMIT) {
+            control.force(); // the alert keeps the repair from trusting that end
             control.update(state -> {
                 state.end = end.sequence() > state.end.sequence() ? end : state.end;
                 state.hasMessages |= hasMessages && !control.isContentDecided();
             });
             FrameJournal.recover(directory, env.kernels(), env.epochClock());
         }
-        alert(peer, Alert.ROLLED_BACK);
     }
 
     public boolean mayPromote(final String peer) {
