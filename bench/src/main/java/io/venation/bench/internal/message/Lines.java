@@ -1,5 +1,7 @@
 package io.venation.bench.internal.message;
 
+import java.io.InputStream;
+import io.venation.tuning.internal.TypedText;
 import io.venation.cli.CommandFailure;
 import io.venation.message.MessageLimits;
 import java.io.IOException;
@@ -39,10 +41,12 @@ public final class Lines implements Content {
             final SplittableRandom random = new SplittableRandom(1);
             return new Lines(IntStream.range(0, GENERATED_COUNT).mapToObj(i -> event(i, random)));
         }
-        final String text = Files.readString(Path.of(file), StandardCharsets.ISO_8859_1);
-        final Lines lines =
-                new Lines(Stream.of(text.split("\n")).map(line -> line.getBytes(StandardCharsets.ISO_8859_1)));
-        if (text.isBlank() || Stream.of(lines.lines).anyMatch(line -> line.length > MessageLimits.DEFAULT_MAX_LENGTH)) {
+        final Lines lines;
+        try (InputStream in = Files.newInputStream(Path.of(file))) {
+            lines = new Lines(TypedText.read(in, file, FILE_LIMIT).stream().map(TypedText.Line::bytes));
+        }
+        if (Stream.of(lines.lines).allMatch(line -> line.length == 0)
+                || Stream.of(lines.lines).anyMatch(line -> line.length > MessageLimits.DEFAULT_MAX_LENGTH)) {
             throw new CommandFailure("--input=" + file + ": must have lines of up to 16 MiB");
         }
         return lines;

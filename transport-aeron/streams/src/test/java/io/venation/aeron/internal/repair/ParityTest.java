@@ -170,6 +170,12 @@ final class ParityTest {
         assertTrue(rebuiltCount > 1_000, "rebuilt: " + rebuiltCount);
     }
 
+    @ParameterizedTest
+    @CsvSource({"8, 1", "40, 5", "80, 6", "600, 6"})
+    void shouldLetAGroupWaitForAPartOfTheRoundTrip(final long roundTripMs, final long waitMs) {
+        assertEquals(waitMs * 1_000_000, ParityStrength.waitNs(roundTripMs * 1_000_000));
+    }
+
     @Test
     void shouldBeUsefulOnlyOnALongLineWithSpareCapacity() {
         final long ms = 1_000_000;
