@@ -15,4 +15,13 @@ public interface MessageHeader {
 
     /** Returns the verified receipt of the frame in which the message ends. */
     ReceiptFlyweight receipt();
+
+    /**
+     * Returns the key, the headers and the timestamp of a message in a journal. Allocates, unless it has none.
+     *
+     * @throws IllegalArgumentException if the writer has stored malformed attributes.
+     */
+    default MessageAttributes attributes() {
+        return MessageAttributes.NONE;
+    }
 }

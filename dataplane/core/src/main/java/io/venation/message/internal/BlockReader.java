@@ -2,6 +2,7 @@ package io.venation.message.internal;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.venation.message.MessageAttributes;
 import io.venation.message.MessageLoss;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -26,6 +27,12 @@ public final class BlockReader {
     // the current message, whose end is the start of the next entry
     private int valueOffset;
     private int valueEnd;
+    private int attributesOffset;
+
+    // the last run of annotations before the current message
+    private int annotationsOffset;
+    private int annotationsEnd;
+    private boolean followsAnnotations;
 
     /** Creates a reader that owns the codec, and accepts messages up to a length. */
     public BlockReader(final BlockCodec codec, final int maxLength) {
@@ -77,6 +84,7 @@ public final class BlockReader {
             return MessageLoss.NOT_MESSAGES;
         }
         valueEnd = start;
+        annotationsEnd = annotationsOffset;
         next();
         return null;
     }
@@ -102,8 +110,11 @@ public final class BlockReader {
 
     /** Moves to the next message. Returns false if there is none, or an entry is malformed. */
     boolean next() {
+        final int start = valueEnd;
+        int entryOffset;
         int kind;
         do {
+            entryOffset = valueEnd;
             final long head = BlockLayout.getNumber(entries, valueEnd, end);
             final long length = BlockLayout.value(head) >>> BlockLayout.KIND_BITS;
             valueOffset = valueEnd + BlockLayout.width(head);
@@ -113,14 +124,39 @@ public final class BlockReader {
             valueEnd = valueOffset + (int) length;
             kind = (int) BlockLayout.value(head) & BlockLayout.KIND_MASK;
         } while (kind == BlockLayout.ANNOTATION);
+        followsAnnotations = entryOffset > start;
+        if (followsAnnotations) {
+            annotationsOffset = start;
+            annotationsEnd = entryOffset;
+        }
+        attributesOffset = valueOffset;
         return kind == BlockLayout.MESSAGE || (kind == BlockLayout.RECORD && skipAttributes());
     }
 
     private boolean skipAttributes() {
         final long length = BlockLayout.getNumber(entries, valueOffset, valueEnd);
         final long offset = valueOffset + BlockLayout.width(length) + BlockLayout.value(length);
+        attributesOffset = valueOffset + BlockLayout.width(length);
         valueOffset = (int) offset;
         return length >= 0 && offset <= valueEnd;
+    }
+
+    MessageAttributes attributes() {
+        return AttributeLayout.decode(entries, attributesOffset, valueOffset);
+    }
+
+    boolean followsAnnotations() {
+        return followsAnnotations;
+    }
+
+    void annotations(final AnnotationHandler handler) {
+        for (int offset = annotationsOffset; offset < annotationsEnd; ) {
+            final long head = BlockLayout.getNumber(entries, offset, annotationsEnd);
+            final int length = (int) (BlockLayout.value(head) >>> BlockLayout.KIND_BITS);
+            offset += BlockLayout.width(head);
+            handler.onAnnotation(entries, offset, length);
+            offset += length;
+        }
     }
 
     DirectBuffer buffer() {

@@ -47,10 +47,10 @@ public final class BlockWriter {
         return count;
     }
 
-    /** Returns whether the block has room for a message, if it must not exceed a length. Without compression, it can be longer than usual. */
-    boolean fits(final int length, final int room) {
+    /** Returns whether the block has room for messages, if it must not exceed a length. Without compression, it can be longer than usual. */
+    boolean fits(final int length, final int messageCount, final int room) {
         final int limit = level == 0 || skipsLeft > 0 ? room : Math.min(room, BlockLayout.FULL_LENGTH);
-        return end + BlockLayout.NUMBER_LIMIT + length <= limit && count < BlockLayout.COUNT_LIMIT;
+        return end + BlockLayout.NUMBER_LIMIT + length <= limit && count + messageCount <= BlockLayout.COUNT_LIMIT;
     }
 
     /** Adds a message that {@link #fits}, or the only one. */
@@ -61,6 +61,14 @@ public final class BlockWriter {
         plain.bytes.putBytes(start, buffer, offset, length);
         end = start + length;
         count++;
+    }
+
+    /** Does the same for the bytes of {@link BatchEntries}. */
+    void addEntries(final DirectBuffer buffer, final int offset, final int length, final int messageCount) {
+        plain.reserve(end + length, count == 0 ? 0 : end);
+        plain.bytes.putBytes(end, buffer, offset, length);
+        end += length;
+        count += messageCount;
     }
 
     /** Compresses the block, if that makes it shorter. */

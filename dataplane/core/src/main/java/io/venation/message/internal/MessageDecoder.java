@@ -2,6 +2,7 @@ package io.venation.message.internal;
 
 import io.venation.frame.LatticeFrame;
 import io.venation.frame.OffHeap;
+import io.venation.message.MessageAttributes;
 import io.venation.message.MessageHeader;
 import io.venation.message.MessageLoss;
 import io.venation.receipt.ReceiptFlyweight;
@@ -276,5 +277,26 @@ public final class MessageDecoder implements MessageHeader {
     @Override
     public ReceiptFlyweight receipt() {
         return receipt;
+    }
+
+    @Override
+    public MessageAttributes attributes() {
+        return isBlock() ? blocks.attributes() : MessageAttributes.NONE;
+    }
+
+    /** Inside a handler, returns whether annotations directly precede the message. */
+    public boolean followsAnnotations() {
+        return isBlock() && blocks.followsAnnotations();
+    }
+
+    /** Inside a handler, passes the last run of annotations that precedes the message in its block. */
+    public void annotations(final AnnotationHandler handler) {
+        if (isBlock()) {
+            blocks.annotations(handler);
+        }
+    }
+
+    private boolean isBlock() {
+        return MessageLayout.isBlock(frame.addressOffset());
     }
 }

@@ -21,6 +21,11 @@ public final class MessageEncoder {
     /** Takes the place of a position, and requests a frame that only records the level of compression. */
     static final long LEVEL_AS_POSITION = -3;
 
+    /** Takes the place of a position. The bytes are the position (i64), the number of messages (i32), and {@link BatchEntries}. */
+    static final long ENTRIES_AS_POSITION = -4;
+
+    static final int ENTRIES_OFFSET = Long.BYTES + Integer.BYTES;
+
     /** With fewer free frames, a block would be too short to compress well. */
     private static final int LEAST_BLOCK_FRAMES = 6;
 
@@ -134,7 +139,7 @@ public final class MessageEncoder {
 
     /** Does the same as {@link #add} for a whole message, but returns false instead of compressing a full block. */
     boolean addQuickly(final DirectBuffer buffer, final int offset, final int length, final long attached) {
-        return (blocks == null || blocks.fits(length, freeBytes())) && add(buffer, offset, length, attached);
+        return (blocks == null || blocks.fits(length, 1, freeBytes())) && add(buffer, offset, length, attached);
     }
 
     /** A message counts as added only if the batch has room for all frames of its block. So a long one is compressed at once. */
@@ -142,16 +147,23 @@ public final class MessageEncoder {
         if (packedLength > 0) {
             return endBlock();
         }
-        if (!blocks.fits(length, freeBytes())) {
+        final boolean hasEntries = attached == ENTRIES_AS_POSITION;
+        final int count = hasEntries ? buffer.getInt(offset + Long.BYTES) : 1;
+        if (!blocks.fits(length, count, freeBytes())) {
             endBlock();
         }
-        final boolean fits = blocks.fits(length, freeBytes());
+        final boolean fits = blocks.fits(length, count, freeBytes());
         if (!fits && frameCount > 0) {
             return false;
         }
-        blocks.add(buffer, offset, length);
-        if (attached != MessageLayout.NO_POSITION) {
-            blockPosition = attached;
+        if (hasEntries) {
+            blocks.addEntries(buffer, offset + ENTRIES_OFFSET, length - ENTRIES_OFFSET, count);
+        } else {
+            blocks.add(buffer, offset, length);
+        }
+        final long last = hasEntries ? buffer.getLong(offset) : attached;
+        if (last != MessageLayout.NO_POSITION) {
+            blockPosition = last;
         }
         return fits || endBlock();
     }

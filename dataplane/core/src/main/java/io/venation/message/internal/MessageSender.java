@@ -135,6 +135,33 @@ public final class MessageSender {
         return enqueue(new UnsafeBuffer(new byte[0]), 0, 0, MessageEncoder.LEVEL_AS_POSITION);
     }
 
+    /**
+     * Offers messages that readers get all or not at all, with the results of {@link #offer}. The encoder must write blocks.
+     *
+     * @param annotations precede the messages.
+     * @param messages    1..{@link BlockLayout#COUNT_LIMIT}.
+     * @param position    of the last one.
+     */
+    public long offerEntries(final BatchEntries annotations, final BatchEntries messages, final long position) {
+        check(annotations.length() + messages.length(), position);
+        Objects.checkIndex(messages.count() - 1, BlockLayout.COUNT_LIMIT);
+        final int headLength = MessageEncoder.ENTRIES_OFFSET + annotations.length();
+        final int length = headLength + messages.length();
+        final int index = claim(length, MessageEncoder.ENTRIES_AS_POSITION);
+        if (index < 0) {
+            return index;
+        }
+        final long ticket = queue.ticket(index) + directCount.getAcquire();
+        final UnsafeBuffer buffer = queue.buffer(index, length);
+        final int offset = queue.offset(index, length);
+        buffer.putLong(offset, position);
+        buffer.putInt(offset + Long.BYTES, messages.count());
+        buffer.putBytes(offset + MessageEncoder.ENTRIES_OFFSET, annotations.buffer(), 0, annotations.length());
+        buffer.putBytes(offset + headLength, messages.buffer(), 0, messages.length());
+        end(index, true);
+        return ticket;
+    }
+
     /** Returns a ticket, or 0 if the message must take the queue. */
     private long packDirectly(final DirectBuffer buffer, final int offset, final int length, final long position) {
         if (!tryLock()) {
