@@ -72,6 +72,8 @@
     <field name="unreplicatedDeleted" id="30" type="uint64" description="messages that the retention has deleted before a site had them"/>
     <field name="unreadDeleted" id="31" type="uint64" description="messages that the retention has deleted before a consumer had read them"/>
     <field name="otherDamage" id="32" type="uint64" description="1 + a damaged frame that waits for the repair of another segment; 0 if there is none"/>
+    <field name="sourceWatermark" id="33" type="uint64" description="high watermark that the source has announced in the upper 48 bits, and a check of it and the epoch"/>
+    <field name="wantsWatermark" id="34" type="uint64" description="not 0 if a sink asks its source for each change of the high watermark"/>
   </sbe:message>
   <sbe:message name="PeerEntry" id="3" blockLength="512" description="state of the stream at another site, from the third page of the control file">
     <field name="name" id="1" type="PeerName"/>

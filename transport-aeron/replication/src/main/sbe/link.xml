@@ -64,11 +64,13 @@
     <field name="timeNs" id="1" type="int64" description="the source's clock; the sink repeats it"/>
     <field name="durable" id="2" type="uint64" description="next sequence that the source can send"/>
     <field name="messageCount" id="3" type="int64" sinceVersion="3" description="messages before it, -1 if unknown"/>
+    <field name="watermark" id="4" type="int64" sinceVersion="3" description="frames from this sequence on lack an acknowledgement, even if they are durable at the sink; 2^48 - 1 if none does"/>
   </sbe:message>
   <sbe:message name="Durable" id="4" description="sink: reports its durable frames">
     <field name="next" id="1" type="uint64" description="all frames before this sequence are on disk"/>
     <field name="chainHead" id="2" type="Digest" description="head of the sink's receipt chain before it"/>
     <field name="timeNs" id="3" type="int64" description="time of the last Beat, 0 if it is already answered"/>
+    <field name="wantsWatermark" id="4" type="BooleanType" sinceVersion="3" description="asks for a Beat after each change of the watermark"/>
   </sbe:message>
   <sbe:message name="RepairRequest" id="5" description="either end: requests a frame that is damaged in its journal">
     <field name="sequence" id="1" type="uint64"/>

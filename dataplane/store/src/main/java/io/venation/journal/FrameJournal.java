@@ -8,6 +8,7 @@ import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Refusals;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Watermark;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptChain;
 import io.venation.receipt.ReceiptLayout;
@@ -697,11 +698,16 @@ public final class FrameJournal implements AutoCloseable {
         final JournalControl.Position end = control.durablePosition();
         if (end.sequence() > control.state().end.sequence()) {
             final long generation = control.generation();
+            final UUID epochId = control.state().epoch().id();
+            final long watermark = Watermark.of(control);
             control.tryUpdate(
                     state -> {
                         if (end.sequence() > state.end.sequence()
                                 && JournalHistory.of(state).generation() == generation) {
                             state.end = end;
+                            if (state.epoch().id().equals(epochId)) {
+                                state.watermark = Math.max(state.watermark, watermark);
+                            }
                             state.hasMessages = content == StreamContent.MESSAGES;
                         }
                     },

@@ -10,6 +10,7 @@ import io.venation.journal.internal.FrameEntry;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.Refusals;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Watermark;
 import io.venation.nativehash.internal.Futex;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreException;
@@ -895,7 +896,13 @@ public final class JournalControl implements AutoCloseable {
     public void requireSites(final int count) {
         try {
             if (state().requiredSites != count) {
-                tryUpdate(state -> state.requiredSites = count, StoreFiles.PLAIN);
+                final long reached = Watermark.of(this);
+                tryUpdate(
+                        state -> {
+                            state.requiredSites = count;
+                            state.watermark = Math.max(state.watermark, reached);
+                        },
+                        StoreFiles.PLAIN);
             }
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
@@ -903,11 +910,15 @@ public final class JournalControl implements AutoCloseable {
         set(REQUIRED_OFFSET, count);
     }
 
-    /** Returns the end of the frames that may be deleted, see {@link #requireSites}. A writer of messages needs the last one. */
+    /**
+     * Returns the end of the frames that may be deleted, see {@link #requireSites}. A writer of messages needs the last one. In a journal
+     * with blocks, it finds the sequences of producers in as many frames as a segment has.
+     */
     long deletable() {
         final int count = Math.max(state().requiredSites, requiredSitesHint()); // an earlier release sets only the hint
-        final long end = isSet(REWINDING_OFFSET) ? 0 : durable() - 1;
-        return count == 0 || isCopy() ? end : Math.min(end, replicated(count));
+        final long last = isSet(REWINDING_OFFSET) ? 0 : durable() - 1;
+        final long end = count == 0 || isCopy() ? last : Math.min(last, replicated(count));
+        return hasBlocks() ? end - header.segmentFrames() : end;
     }
 
     /** Unmaps the file. */

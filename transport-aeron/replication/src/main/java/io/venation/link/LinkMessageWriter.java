@@ -77,12 +77,13 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
                 acknowledgement,
                 retention,
                 compression,
+                false,
                 new MessageSender.Options(
                         maxLength, QUEUE_LENGTH, false, SystemNanoClock.INSTANCE, SystemEpochClock.INSTANCE),
                 writingThread,
                 commitThread::wake);
         sender = writer.sender;
-        commitThread.start(writer);
+        commitThread.start(writer::commit);
         final long aheadMs = writer.recovered.timeMs() - SystemEpochClock.INSTANCE.time();
         if (aheadMs > StreamStatus.CLOCK_TOLERANCE_MS) {
             LoggerFactory.getLogger(LinkMessageWriter.class)

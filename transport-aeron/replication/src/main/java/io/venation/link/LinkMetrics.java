@@ -3,6 +3,7 @@ package io.venation.link;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.PeerStatus;
+import io.venation.journal.internal.Watermark;
 import io.venation.metrics.Metric;
 import io.venation.metrics.Metrics;
 import io.venation.metrics.Samples;
@@ -29,6 +30,7 @@ public record LinkMetrics(Path directory) implements Metrics.Source {
             final StreamStatus status = StreamStatus.of(directory, control, nowMs);
             samples.add(Metric.LINK_DURABLE_FRAMES_TOTAL, control.durable());
             samples.add(Metric.LINK_WRITTEN_FRAMES_TOTAL, control.written());
+            samples.add(Metric.LINK_ALONE, Watermark.isAlone(control.state()) ? 1 : 0);
             addStream(samples, status, nowMs);
             addNotes(samples, GapNote.list(directory, control));
             addConsumers(samples, control);

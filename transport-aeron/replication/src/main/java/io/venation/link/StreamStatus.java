@@ -8,6 +8,7 @@ import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Watermark;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,6 +48,10 @@ public record StreamStatus(
         long unreadDeleted,
         List<Peer> sites,
         List<String> warnings) {
+    /** The warning after {@code link promote --alone}. */
+    public static final String ALONE_WARNING =
+            "this original is alone, so Kafka's acks=all means only durable here. That ends when another site has caught up";
+
     /** The clocks of two sites can differ a little. */
     static final long CLOCK_TOLERANCE_MS = 10_000;
 
@@ -155,6 +160,9 @@ public record StreamStatus(
             if (state.grant != null && state.fence == null) {
                 warnings.add(
                         "this site has handed the stream over, and knows no new original yet. If that lasts, run `venation link promote` again at the other site");
+            }
+            if (Watermark.isAlone(state)) {
+                warnings.add(ALONE_WARNING);
             }
             sites.forEach(site -> addWarnings(warnings, site, state));
             addConsumerWarnings(warnings, directory, control);

@@ -18,7 +18,11 @@ public enum Gauge {
     /** Messages that the retention has deleted before a site had them. */
     UNREPLICATED_DELETED(JournalControlEncoder.unreplicatedDeletedEncodingOffset()),
     /** Messages that the retention has deleted before a consumer had read them. */
-    UNREAD_DELETED(JournalControlEncoder.unreadDeletedEncodingOffset());
+    UNREAD_DELETED(JournalControlEncoder.unreadDeletedEncodingOffset()),
+    /** What the source of a copy has announced, with a check; see {@link Watermark}. */
+    SOURCE_WATERMARK(JournalControlEncoder.sourceWatermarkEncodingOffset()),
+    /** Not 0 if a copy needs each change of the watermark at once. */
+    WANTS_WATERMARK(JournalControlEncoder.wantsWatermarkEncodingOffset());
 
     /** In the file. */
     public final int offset;

@@ -79,6 +79,9 @@ public final class SiteState {
 
     public RetentionHold hold = RetentionHold.NONE;
 
+    /** The {@link Watermark} of this epoch is not below this frame. */
+    public long watermark;
+
     /** By the id of each former epoch, the oldest first. */
     public final SequencedMap<UUID, Departure> departures = new LinkedHashMap<>();
 
@@ -123,6 +126,7 @@ public final class SiteState {
             departures.pollFirstEntry();
         }
         lineage = next;
+        watermark = 0;
         fence = null;
         successor = null;
         grant = null;
@@ -167,6 +171,7 @@ public final class SiteState {
         Fields.writeNames(out, hold.sites());
         Fields.writeNames(out, hold.consumers());
         out.writeLong(hold.bytes());
+        out.writeLong(watermark);
     }
 
     /** Reads what {@link #write} has written. */
@@ -194,6 +199,7 @@ public final class SiteState {
         }
         state.history = in.readNBytes(in.readInt());
         state.hold = new RetentionHold(Fields.readNames(in), Fields.readNames(in), in.readLong());
+        state.watermark = in.available() > 0 ? in.readLong() : 0;
         return state;
     }
 }

@@ -101,6 +101,11 @@ public final class MessageSearch implements AutoCloseable {
         return Math.min(start, Math.max(first, control.first()));
     }
 
+    /** Returns whether a frame cannot be read, although the journal has had it and the retention has not deleted it. */
+    public boolean isMissing(final long sequence) throws IOException {
+        return sequence >= control.first() && !journal.isInGap(sequence) && !journal.readIntact(sequence);
+    }
+
     /** Returns the first intact frame of a range, or its end. */
     public long nextIntact(final long from, final long end) throws IOException {
         final Frame frame = firstIntact(from, end);

@@ -144,6 +144,27 @@ final class Audit {
         }
     }
 
+    /** Checks that a message below the high watermark of a site was durable at as many sites as its writers require. */
+    void onBelowWatermark(final Host host, final Message message) {
+        final Reign reign = message.reign;
+        if (!reign.equals(host.holdings.reign) || hasGap || world.roles.isRolledBack()) {
+            return;
+        }
+        final long found = world.hosts.stream()
+                .filter(site -> !site.equals(reign.host) && wasDurable(site.holdings, message))
+                .count();
+        if (found < reign.leastSiteCount) {
+            world.fail(message + " is below the watermark of " + host + ", but was durable at " + found + " copies");
+        }
+    }
+
+    private static boolean wasDurable(final Holdings site, final Message message) {
+        if (!site.everDurable.get(message.id)) {
+            site.rescan();
+        }
+        return site.everDurable.get(message.id);
+    }
+
     /** Notes that an application has seen a message. */
     void expose(final Message message) {
         final Message former = message.reign.exposed.put(message.number, message);

@@ -1,5 +1,6 @@
 package io.venation.link.internal.sim;
 
+import io.venation.link.internal.batch.ProducerBatch;
 import io.venation.message.internal.MessageLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,6 +35,9 @@ final class Messages {
 
         /** The text of the last note that its writer has offered directly before it, or null. */
         String note;
+
+        /** The batch whose first message this is, or null. */
+        ProducerBatch begins;
 
         /** The message lies before this frame. */
         long frameEnd = Long.MAX_VALUE;

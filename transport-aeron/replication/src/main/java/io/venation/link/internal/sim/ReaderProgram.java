@@ -1,5 +1,7 @@
 package io.venation.link.internal.sim;
 
+import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.Watermark;
 import io.venation.link.GapNote;
 import io.venation.link.LinkConsumer;
 import io.venation.link.LinkMessageReader;
@@ -79,6 +81,9 @@ final class ReaderProgram extends Program {
             memory.isWarned = mayStartLate();
         }
         reader.onGap(this::onGap);
+        if (!world.producers.isEmpty()) {
+            reader.control().set(Gauge.WANTS_WATERMARK, 1);
+        }
     }
 
     /** A new reader begins at the first kept message. */
@@ -179,6 +184,9 @@ final class ReaderProgram extends Program {
             world.fail(this + " receives " + message + " without its predecessor, after " + last);
         }
         checkNote(message);
+        if (!world.producers.isEmpty() && header.receipt().sequence() < Watermark.of(reader.control())) {
+            world.audit.onBelowWatermark(host, message);
+        }
         world.audit.expose(message);
         memory.received.set(message.id);
         last = message;

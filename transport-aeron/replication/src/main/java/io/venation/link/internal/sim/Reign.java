@@ -28,6 +28,9 @@ final class Reign {
     /** The number after the last message that was acknowledged at all. */
     long acknowledgedCount;
 
+    /** The fewest other sites for which one of its writers has waited. */
+    int leastSiteCount = Integer.MAX_VALUE;
+
     /** Whether the reign has begun on a damaged disk, so that it can lack acknowledged messages. */
     boolean mayLackMessages;
 

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /** Contains the time, the sites and the processes of one run. One thread. */
 final class World implements AutoCloseable {
@@ -44,6 +45,9 @@ final class World implements AutoCloseable {
     /** Whether the sinks verify and append in their workers. */
     final boolean hasSpareCores;
 
+    /** The clients whose batches the writers append. If there are none, the writers offer single messages. */
+    final List<Producer> producers = new ArrayList<>();
+
     private final Set<LinkFault> faults = EnumSet.noneOf(LinkFault.class);
     private final Consumer<String> trace;
     private long nowMs;
@@ -55,6 +59,9 @@ final class World implements AutoCloseable {
         blockRandom = new SplittableRandom(seed + 5_000);
         compresses = blockRandom.nextInt(3) == 0;
         hasSpareCores = new SplittableRandom(seed + 135_000).nextInt(3) == 0;
+        if (new SplittableRandom(seed + 93_000).nextInt(5) == 0) {
+            LongStream.range(0, 3).forEach(id -> producers.add(new Producer(this, id)));
+        }
         for (final LinkFault kind : LinkFault.values()) {
             final int percent = switch (kind) {
                 case ROLLBACK -> 10;
@@ -76,7 +83,8 @@ final class World implements AutoCloseable {
         hosts.getFirst().creates = true;
         hosts.getLast().isDrilled = hasService && shape == 2 && chance(30);
         trace(hosts.size() + " sites" + (isChain ? " in a chain" : "") + (hasService ? " with services" : "")
-                + (hosts.getLast().isDrilled ? " and a drill" : "") + (compresses ? ", compressed" : "") + ", "
+                + (hosts.getLast().isDrilled ? " and a drill" : "") + (compresses ? ", compressed" : "")
+                + (producers.isEmpty() ? "" : ", with producers") + ", "
                 + faults);
     }
 

@@ -2,12 +2,17 @@ package io.venation.link.internal.sim;
 
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
+import io.venation.link.internal.batch.BatchWriter;
+import io.venation.link.internal.batch.ProducerBatch;
 import io.venation.link.internal.sim.Messages.Message;
 import io.venation.link.internal.write.JournalWriter;
+import io.venation.message.internal.BatchEntries;
 import io.venation.message.internal.MessageSender;
 import io.venation.message.internal.SendingThread;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -22,6 +27,9 @@ final class WriterProgram extends Program {
     private final Queue<Message> unwritten = new ArrayDeque<>();
 
     private JournalWriter writer;
+    /** Null unless the world has producers. */
+    private BatchWriter batches;
+
     private Reign reign;
     private int remaining;
     private long offerMs;
@@ -39,15 +47,21 @@ final class WriterProgram extends Program {
 
     @Override
     void open() throws IOException {
+        world.roles.observe(host);
+        if (host.holdings.isOriginal()) { // a writer that fails to start can still lower the watermark's requirement
+            host.holdings.reign.leastSiteCount = Math.min(host.holdings.reign.leastSiteCount, siteCount);
+        }
         writer = own(new JournalWriter(
                 directory,
                 siteCount == 0 ? new Acknowledgement.Durable() : new Acknowledgement.Replicated(siteCount),
                 host.retention,
                 compression(),
+                !world.producers.isEmpty(),
                 new MessageSender.Options(LONGEST, QUEUE_LENGTH, false, env.clock(), env.epochClock()),
                 sending,
                 () -> {}));
         writer.logTo(this::log);
+        batches = world.producers.isEmpty() ? null : new BatchWriter(directory, writer, env.clock());
         next = writer.recovered.number();
         last = world.messages.get(writer.recovered.position());
         log("continues at " + next + ", frame " + writer.journal.next());
@@ -58,7 +72,7 @@ final class WriterProgram extends Program {
 
     /** Null keeps the choice of the stream. So a stream can begin without blocks, and can store them without compression later. */
     private Compression compression() {
-        return switch (world.compresses ? world.blockRandom.nextInt(5) : -1) {
+        return switch (world.compresses && world.producers.isEmpty() ? world.blockRandom.nextInt(5) : -1) {
             case 0, 1 -> Compression.ZSTD;
             case 2 -> Compression.NONE;
             default -> null;
@@ -76,13 +90,17 @@ final class WriterProgram extends Program {
         if (remaining > 0 && world.nowMs() >= offerMs) {
             offerMs = world.soon(world.chance(70) ? 20 : 500);
             for (int count = 1 + world.random.nextInt(3); count > 0 && remaining > 0; count--) {
-                offer();
+                if (batches == null) {
+                    offer();
+                } else {
+                    offerBatch();
+                }
             }
         }
         final int work = sending.doWork();
         noteWritten();
         if (world.chance(60)) {
-            writer.commit();
+            commit();
         }
         noteWritten();
         if (!mount.isKilled()) {
@@ -92,6 +110,39 @@ final class WriterProgram extends Program {
             log(writer.failure().getMessage());
         }
         return writer.sender.isClosed() && world.chance(5) ? -1 : work;
+    }
+
+    private void commit() {
+        if (batches == null) {
+            writer.commit();
+        } else {
+            batches.commit();
+        }
+    }
+
+    /** The last producer is rare, so the retention deletes its batches. */
+    private void offerBatch() {
+        final Producer producer = world.producers.get(world.chance(5) ? 2 : world.random.nextInt(2));
+        final ProducerBatch batch = producer.choose(remaining > 1);
+        final BatchEntries entries = new BatchEntries(1_024);
+        final List<Message> drafts = new ArrayList<>();
+        for (int i = 0; i < batch.count(); i++) {
+            final int length = Messages.SHORTEST + world.random.nextInt(200);
+            drafts.add(
+                    new Message(world.messages.count() + i, next + i, length, reign, i == 0 ? last : drafts.getLast()));
+            entries.begin(world.nowMs(), null, 0, -1, 0);
+            entries.end(new UnsafeBuffer(drafts.getLast().content()), 0, length);
+        }
+        final long answer = batches.append(batch, entries, drafts.getLast().id);
+        producer.onAnswer(batch, answer, last, next);
+        if (answer == next) {
+            drafts.getFirst().begins = batch;
+            drafts.forEach(world.messages::add);
+            unwritten.addAll(drafts);
+            last = drafts.getLast();
+            next += drafts.size();
+            remaining--;
+        }
     }
 
     private void noteWritten() {

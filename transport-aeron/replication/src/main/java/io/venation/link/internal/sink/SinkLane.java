@@ -22,6 +22,8 @@ import io.venation.journal.PeerStatus;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.StreamContent;
 import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.Watermark;
 import io.venation.link.LinkSink;
 import io.venation.link.StallCause;
 import io.venation.link.internal.Environment;
@@ -93,6 +95,8 @@ final class SinkLane extends Lane {
     private long reportedNext;
     /** Time of the last Beat, 0 if it is answered. */
     private long beatTimeNs;
+
+    private boolean hasAskedForWatermark;
     /** Time of the last run during a backlog. */
     private long backlogRunNs;
     /** Time of the last request for a force during a backlog. */
@@ -194,6 +198,9 @@ final class SinkLane extends Lane {
                 sourceDurable = LinkProtocol.position(
                         beat.wrap(buffer, offset, length, version).durable());
                 sourceMessageCount = Math.max(PeerStatus.UNKNOWN, beat.messageCount());
+                if (status != null) {
+                    onWatermark(hasEpochs() ? beat.watermark() : Watermark.ALL);
+                }
                 heard();
                 beatTimeNs = beat.timeNs();
             }
@@ -223,6 +230,17 @@ final class SinkLane extends Lane {
             status.streaming(true); // a source that starts on this journal marks all peers as unreachable
             announce(env.epochClock().time());
         }
+    }
+
+    private void onWatermark(final long sequence) {
+        Watermark.onAnnounced(
+                journal().control(),
+                sequence,
+                journal().control().state().epoch().id());
+    }
+
+    private boolean mustAskForWatermark() {
+        return !hasAskedForWatermark && journal().control().get(Gauge.WANTS_WATERMARK) != 0;
     }
 
     private void announce(final long nowMs) {
@@ -268,6 +286,7 @@ final class SinkLane extends Lane {
                         : Math.max(journal().next(), LinkProtocol.position(reply.durable()));
                 sourceMessageCount = Math.max(PeerStatus.UNKNOWN, reply.messageCount());
                 follow();
+                onWatermark(0); // frames can overtake the first beat
             }
             case OTHER_HISTORY -> {
                 repair.close();
@@ -412,7 +431,7 @@ final class SinkLane extends Lane {
     @Override
     public boolean hasNews() {
         return status != null
-                && (reportedNext != takenEnd() || stream.pipeline().hasFailed());
+                && (reportedNext != takenEnd() || stream.pipeline().hasFailed() || mustAskForWatermark());
     }
 
     @Override
@@ -430,7 +449,7 @@ final class SinkLane extends Lane {
         int work = repeats == null ? 0 : repeats.restore();
 
         requestForce();
-        if ((journal().control().durable() != reportedNext || beatTimeNs != 0) && canSend()) {
+        if ((journal().control().durable() != reportedNext || beatTimeNs != 0 || mustAskForWatermark()) && canSend()) {
             report();
             work++;
         }
@@ -491,7 +510,12 @@ final class SinkLane extends Lane {
     private void report() {
         final long next = journal().control().copyDurable(digest);
         if (next >= 0) { // otherwise a force is changing the position
-            begin(durable).next(next).putChainHead(digest, 0, digest.length).timeNs(beatTimeNs);
+            hasAskedForWatermark |= mustAskForWatermark();
+            begin(durable)
+                    .next(next)
+                    .putChainHead(digest, 0, digest.length)
+                    .timeNs(beatTimeNs)
+                    .wantsWatermark(LinkProtocol.flag(hasAskedForWatermark));
             send();
             reportedNext = next;
             stream.reported = next;

@@ -9,6 +9,7 @@ import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.store.StoreException;
 import io.venation.store.StoreLock;
@@ -134,6 +135,14 @@ public final class Promotion implements AutoCloseable {
                     : new StoreException(directory, "is not promoted: " + state.request.answer());
         }
         return null;
+    }
+
+    /** Lets the {@link Watermark} of this original rise without other sites, until one has caught up. */
+    public void continueAlone() throws IOException {
+        if (!Watermark.isAlone(
+                control.update(state -> state.watermark = state.isWritable() ? Watermark.ALL : state.watermark))) {
+            throw new StoreException(directory, "is no longer the original. See: venation link status " + directory);
+        }
     }
 
     private void request() throws IOException {

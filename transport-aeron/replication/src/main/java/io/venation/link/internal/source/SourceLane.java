@@ -109,6 +109,7 @@ final class SourceLane extends Lane {
     private ConsumerExchange consumers;
     private StallWatch watch;
     private JournalSender sender;
+    private WatermarkNews watermark;
     private boolean isBeatDue = true;
     private long beatDurable;
     private long beatBytes;
@@ -325,6 +326,7 @@ final class SourceLane extends Lane {
             }
             status.streaming(true);
             consumers = new ConsumerExchange(this, source.env, control, stream::report);
+            watermark = new WatermarkNews(control);
             sender = new JournalSender(this, repair, next, request.deduplicates);
             if (stream.signer() != null) {
                 heads = new HeadExchange(this, stream.directory, control, stream.signer(), source.env.keys(), next);
@@ -372,8 +374,10 @@ final class SourceLane extends Lane {
                     "the frames before " + durable + " differ between source and sink, although each is valid");
         }
         source.onPing(report.timeNs());
+        watermark.onReport(report.wantsWatermark() == BooleanType.T, report.timeNs());
         sinkDurable = durable;
         repair.peer(durable, isTrusted);
+        stream.alone.onHeard(name);
         confirm();
     }
 
@@ -409,12 +413,17 @@ final class SourceLane extends Lane {
     public void onPing() {
         if (status != null && stream.loss() == null) {
             status.heard(source.env.epochClock().time());
+            stream.alone.onHeard(name);
         }
     }
 
     @Override
     public boolean hasNews() {
-        return sender != null && (isBeatDue || sender.hasFrames());
+        return sender != null && (isBeatDue || watermark.isDue() || hasFrames());
+    }
+
+    private boolean hasFrames() {
+        return sender.hasFrames() && !watermark.holdsFrames();
     }
 
     @Override
@@ -440,21 +449,20 @@ final class SourceLane extends Lane {
         if (status == null) {
             return history.sendChainHead(reported);
         }
-        if (isBeatDue && canSend()) {
+        if ((isBeatDue || watermark.isDue()) && canSend()) {
+            final long nowNs = source.env.clock().nanoTime();
             isBeatDue = false;
             beatDurable = control.durable();
             final long messageCount = stream.messageCount();
             begin(beat)
-                    .timeNs(source.env.clock().nanoTime())
+                    .timeNs(nowNs)
                     .durable(beatDurable)
-                    .messageCount(messageCount);
+                    .messageCount(messageCount)
+                    .watermark(watermark.announce(nowNs));
             send();
         }
         int work = 0;
-        if (history.sendTakeOvers()
-                && source.output().isFree()
-                && sender.hasFrames()
-                && !repair.delays(sender.next())) {
+        if (history.sendTakeOvers() && source.output().isFree() && hasFrames() && !repair.delays(sender.next())) {
             work += sender.send(source.output(), sinkDurable);
             source.goLast();
         }

@@ -16,6 +16,7 @@ import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Fields;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Watermark;
 import io.venation.link.LinkSource;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.proof.HeadSigner;
@@ -39,6 +40,8 @@ public final class SourceStream implements AutoCloseable {
     public final String name;
     public final Path directory;
     public final JournalControl control;
+
+    final AloneWatch alone = new AloneWatch();
 
     private final Environment env;
     private final Retention retention;
@@ -97,9 +100,11 @@ public final class SourceStream implements AutoCloseable {
         signer = signers.add(directory, control, log);
     }
 
-    /** Returns whether the journal has changed since the last check, or has frames that are not durable. */
+    /** Returns whether the journal has changed since the last check, has frames that are not durable, or waits for a site. */
     boolean isActive() {
-        return control.written() != checkedWritten || control.durable() != checkedWritten;
+        return control.written() != checkedWritten
+                || control.durable() != checkedWritten
+                || Watermark.isAlone(control.state());
     }
 
     /** Recovers the journal, applies the retention, and reads the list of sites. */
@@ -109,6 +114,9 @@ public final class SourceStream implements AutoCloseable {
                 generation();
                 refused.record(env, control);
                 recover(isThorough);
+                if (alone.check(control, nowNs)) {
+                    report("another site has caught up, so acks=all waits for it again");
+                }
                 retention.apply(directory, control, env.epochClock().time(), TimeUnit.NANOSECONDS.toMillis(nowNs), log);
                 sites.clear();
                 control.peers().forEach(site -> sites.put(site.name(), site));

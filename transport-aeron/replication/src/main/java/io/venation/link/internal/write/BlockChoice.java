@@ -10,6 +10,7 @@ import io.venation.message.internal.BlockWriter;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -22,17 +23,23 @@ import java.util.concurrent.TimeUnit;
 record BlockChoice(int level, boolean isChanged) {
     private static final long SILENCE_MS = TimeUnit.NANOSECONDS.toMillis(LinkProtocol.SINK_SILENCE_NS);
 
-    /** Returns the wanted choice, or that of the stream for null. */
+    /** Returns the wanted choice, or that of the stream for null. Batches need blocks, which are compressed by default. */
     static BlockChoice of(
             final Path directory,
             final JournalControl control,
             final MessageSearch search,
             final Compression wanted,
+            final boolean hasBatches,
             final long nowMs)
             throws IOException {
         final BlockChoice last = new BlockChoice(search.lastLevel(), false);
-        final BlockChoice choice =
-                wanted == null || wanted.equals(last.compression()) ? last : new BlockChoice(wanted.level(), true);
+        final BlockChoice choice;
+        if (hasBatches && last.level == MessageSearch.NO_BLOCKS) {
+            choice = new BlockChoice(
+                    Objects.requireNonNullElse(wanted, Compression.ZSTD).level(), true);
+        } else {
+            choice = wanted == null || wanted.equals(last.compression()) ? last : new BlockChoice(wanted.level(), true);
+        }
         if (choice.level > 0) {
             ZstdCodec.load();
         }

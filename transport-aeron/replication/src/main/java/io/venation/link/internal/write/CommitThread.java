@@ -11,7 +11,7 @@ public final class CommitThread implements AutoCloseable {
 
     private final ErrorHandler errorHandler;
     private final WakingThread thread = new WakingThread("venation-link-commit", this::run);
-    private JournalWriter writer;
+    private Runnable commit;
     private volatile boolean hasWork;
 
     /** Prepares a daemon thread. It ends after an unexpected error, which it passes to the handler. */
@@ -19,8 +19,8 @@ public final class CommitThread implements AutoCloseable {
         this.errorHandler = errorHandler;
     }
 
-    public void start(final JournalWriter writer) {
-        this.writer = writer;
+    public void start(final Runnable commit) {
+        this.commit = commit;
         thread.start();
     }
 
@@ -34,7 +34,7 @@ public final class CommitThread implements AutoCloseable {
         try {
             do {
                 hasWork = false;
-                writer.commit();
+                commit.run();
                 if (!hasWork && !thread.isClosed()) {
                     LockSupport.parkNanos(IDLE_NS);
                 }

@@ -46,12 +46,16 @@ public final class JournalWriter implements AutoCloseable {
 
     private boolean isDrained;
 
-    /** Opens or creates a journal. The writer runs {@code onWritten} when {@link #commit} has work. Without a wanted compression, it keeps that of the stream. */
+    /**
+     * Opens or creates a journal. The writer runs {@code onWritten} when {@link #commit} has work. Without a wanted compression, it keeps that of the stream.
+     * With {@code hasBatches}, it always writes blocks.
+     */
     public JournalWriter(
             final Path directory,
             final Acknowledgement acknowledgement,
             final Retention retention,
             final Compression wanted,
+            final boolean hasBatches,
             final MessageSender.Options options,
             final SendingThread writingThread,
             final Runnable onWritten)
@@ -62,7 +66,12 @@ public final class JournalWriter implements AutoCloseable {
         final JournalControl control = journal.control();
         try (MessageSearch search = new MessageSearch(directory, control, kernels)) {
             final BlockChoice choice = BlockChoice.of(
-                    directory, control, search, wanted, options.epochClock().time());
+                    directory,
+                    control,
+                    search,
+                    wanted,
+                    hasBatches,
+                    options.epochClock().time());
             compression = choice.compression();
             recovered = search.requireEnd();
             SessionMark.endBatches(directory, recovered.number());
@@ -73,6 +82,10 @@ public final class JournalWriter implements AutoCloseable {
                             Originals.acknowledged(
                                     control, control.state().epoch().id(), acknowledgement))));
             Originals.requireSites(control, acknowledgement);
+            if (hasBatches && control.state().requiredSites != Originals.siteCount(acknowledgement)) {
+                throw new StoreException(
+                        directory, "cannot record its acknowledgement, because the disk is full. Free space");
+            }
             acknowledgements = new MessageAcknowledgements(control, acknowledgement, marks);
             commit = new JournalCommit(journal, retention, options.nanoClock(), this::drain);
             outlet = new JournalOutlet(journal, recovered, marks, options.nanoClock(), () -> {
@@ -106,6 +119,11 @@ public final class JournalWriter implements AutoCloseable {
         } else {
             acknowledgements.signal();
         }
+    }
+
+    /** Returns whether the writer has released the journal, because it has lost its role or a file. */
+    public boolean isStopped() {
+        return commit.isStopped();
     }
 
     /** See {@link JournalCommit#logTo}. */

@@ -94,7 +94,7 @@ public final class MessageAcknowledgements {
     }
 
     /** Returns whether the sites can still confirm frames of a writer that has stopped. They do during a switchover. */
-    boolean canAdvance() {
+    public boolean canAdvance() {
         final SiteState state = control.state();
         return state.fence == null && state.epoch().id().equals(epochId);
     }

@@ -25,13 +25,15 @@ public final class Originals {
     public static void requireSites(final JournalControl control, final Acknowledgement acknowledgement)
             throws IOException {
         try {
-            control.requireSites(
-                    acknowledgement instanceof final Acknowledgement.Replicated replicated
-                            ? replicated.siteCount()
-                            : 0);
+            control.requireSites(siteCount(acknowledgement));
         } catch (final UncheckedIOException e) {
             throw e.getCause();
         }
+    }
+
+    /** Returns for how many other sites an acknowledgement waits. */
+    public static int siteCount(final Acknowledgement acknowledgement) {
+        return acknowledgement instanceof Acknowledgement.Replicated replicated ? replicated.siteCount() : 0;
     }
 
     /** Opens or creates a journal for a writer. Throws if it has another content. */

@@ -1,0 +1,61 @@
+package io.venation.journal.internal;
+
+import io.venation.journal.JournalControl;
+import java.util.UUID;
+
+/**
+ * Computes the high watermark of a journal: the end of the frames that are durable here, and at as many other sites as the last writer
+ * requires. It starts at the first frame of each epoch. Any thread. Allocates nothing.
+ */
+public final class Watermark {
+    /** Lets each durable frame count. A state has this value while its original is alone, and a source can announce it. */
+    public static final long ALL = (1L << 48) - 1;
+
+    private static final int CHECK_BITS = 16;
+
+    private Watermark() {}
+
+    /** Returns the sequence of the first frame above the watermark. */
+    public static long of(final JournalControl control) {
+        final SiteState state = control.state();
+        return Math.min(control.durable(), limit(control, state));
+    }
+
+    /** Returns what a source tells its sinks. If one other site is enough, each sink is that site. */
+    public static long toAnnounce(final JournalControl control) {
+        final SiteState state = control.state();
+        return hasOwnSites(state) && state.requiredSites <= 1 ? ALL : limit(control, state);
+    }
+
+    private static boolean hasOwnSites(final SiteState state) {
+        return !state.isCopy || state.grant != null;
+    }
+
+    private static long limit(final JournalControl control, final SiteState state) {
+        final UUID epochId = state.epoch().id();
+        final long confirmed;
+        if (hasOwnSites(state)) {
+            confirmed = state.requiredSites == 0 ? ALL : control.replicated(state.requiredSites, epochId);
+        } else {
+            final long word = control.get(Gauge.SOURCE_WATERMARK);
+            confirmed = word == pack(word >>> CHECK_BITS, epochId) ? word >>> CHECK_BITS : 0;
+        }
+        final long stored = state.watermark == ALL && !isAlone(state) ? 0 : state.watermark;
+        return Math.max(confirmed, Math.max(stored, state.epoch().sequence()));
+    }
+
+    /** Stores at a copy what its source has announced in an epoch. The watermark does not fall. */
+    public static void onAnnounced(final JournalControl control, final long sequence, final UUID epochId) {
+        control.set(Gauge.SOURCE_WATERMARK, pack(Math.min(Math.max(sequence, of(control)), ALL), epochId));
+    }
+
+    private static long pack(final long sequence, final UUID epochId) {
+        final long check = (sequence ^ epochId.getLeastSignificantBits()) * 0x9e3779b97f4a7c15L;
+        return sequence << CHECK_BITS | check >>> (Long.SIZE - CHECK_BITS);
+    }
+
+    /** Returns whether the operator lets the watermark of this original rise without other sites. */
+    public static boolean isAlone(final SiteState state) {
+        return state.watermark == ALL && state.isWritable();
+    }
+}

@@ -1,0 +1,68 @@
+package io.venation.link.internal.sim;
+
+import io.venation.link.internal.batch.BatchWriter;
+import io.venation.link.internal.batch.ProducerBatch;
+import io.venation.link.internal.sim.Messages.Message;
+import java.util.ArrayList;
+import java.util.List;
+
+/** An idempotent client that outlives the writers. It repeats batches at random, and checks each answer against the true stream. */
+final class Producer {
+    private static final int REMEMBERED_COUNT = 5;
+
+    private final World world;
+    private final long id;
+    private final List<ProducerBatch> sent = new ArrayList<>();
+    private int epoch;
+    private int sequence;
+
+    Producer(final World world, final long id) {
+        this.world = world;
+        this.id = id;
+    }
+
+    /** Returns one of the last batches or a new one. */
+    ProducerBatch choose(final boolean mayRepeat) {
+        if (mayRepeat && !sent.isEmpty() && world.chance(40)) {
+            return sent.get(sent.size() - 1 - world.random.nextInt(Math.min(sent.size(), REMEMBERED_COUNT + 1)));
+        }
+        sent.add(new ProducerBatch(id, epoch, sequence, 1 + world.random.nextInt(3)));
+        sequence = sent.getLast().nextSequence();
+        return sent.getLast();
+    }
+
+    /** Checks the answer of a writer whose stream ends with a message, and whose next number is given. */
+    void onAnswer(final ProducerBatch batch, final long answer, final Message last, final long next) {
+        final boolean isRefused = answer <= BatchWriter.OUT_OF_ORDER;
+        if (isRefused && batch.equals(sent.getLast())) { // a failover or a kill has lost an earlier batch
+            epoch++;
+            sequence = 0;
+        }
+        final long expected = expected(batch, last, next);
+        if ((answer >= 0 || isRefused) && answer != expected && !world.audit.hasGap && !world.roles.isRolledBack()) {
+            world.fail(batch + " gets the answer " + answer + " instead of " + expected);
+        }
+    }
+
+    private long expected(final ProducerBatch batch, final Message last, final long next) {
+        ProducerBatch latest = null;
+        int age = 0;
+        for (Message message = last; message != null && age < REMEMBERED_COUNT; message = message.previous) {
+            if (message.begins != null && message.begins.producerId() == id) {
+                latest = latest == null ? message.begins : latest;
+                if (message.begins.equals(batch) && batch.epoch() == latest.epoch()) {
+                    return message.number;
+                }
+                age++;
+            }
+        }
+        if (latest == null) {
+            return batch.firstSequence() == 0 ? next : BatchWriter.UNKNOWN_PRODUCER;
+        }
+        if (batch.epoch() < latest.epoch()) {
+            return BatchWriter.OLD_EPOCH;
+        }
+        final int sequenceAfter = batch.epoch() == latest.epoch() ? latest.nextSequence() : 0;
+        return batch.firstSequence() == sequenceAfter ? next : BatchWriter.OUT_OF_ORDER;
+    }
+}

@@ -1,0 +1,52 @@
+package io.venation.link.internal.source;
+
+import io.venation.journal.JournalControl;
+import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.Watermark;
+
+/**
+ * Tracks what a sink knows of the {@link Watermark}. A sink that asks for it gets each change at once, and others get it with the regular
+ * beats. One thread: that of the source.
+ */
+final class WatermarkNews {
+    private final JournalControl control;
+    private boolean isWanted;
+    private long announced;
+
+    /** Whether the sink may still count each durable frame. */
+    private boolean mayCountAll;
+
+    /** When a beat has withdrawn {@link Watermark#ALL}. */
+    private long withdrawnNs;
+
+    WatermarkNews(final JournalControl control) {
+        this.control = control;
+    }
+
+    boolean isDue() {
+        return isWanted && Watermark.toAnnounce(control) != announced;
+    }
+
+    /** Returns the value for a beat. */
+    long announce(final long nowNs) {
+        final long readable = control.readable(); // first, because a later writer can require more sites
+        withdrawnNs = announced == Watermark.ALL ? nowNs : withdrawnNs;
+        announced = Math.min(Watermark.toAnnounce(control), isWanted ? Watermark.ALL : readable);
+        mayCountAll |= announced == Watermark.ALL;
+        return announced;
+    }
+
+    /** Takes a report of the sink, with the time of the beat that it answers, or 0. */
+    void onReport(final boolean wantsWatermark, final long beatNs) {
+        if (wantsWatermark && !isWanted) {
+            isWanted = true;
+            control.set(Gauge.WANTS_WATERMARK, 1); // a relay asks its own source
+        }
+        mayCountAll &= announced == Watermark.ALL || beatNs == 0 || beatNs - withdrawnNs < 0;
+    }
+
+    /** Returns whether frames must wait, because the sink would show them to its consumers too early. */
+    boolean holdsFrames() {
+        return mayCountAll && Watermark.toAnnounce(control) != Watermark.ALL;
+    }
+}
