@@ -30,6 +30,7 @@
     <module>transport-aeron/streams</module>
     <module>transport-aeron/replication</module>
     <module>transport-aeron/node</module>
+    <module>transport-aeron/kafka</module>
     <module>transport-aeron/cli</module>
     <module>transport-aeron</module>
     <module>bench</module>
@@ -118,6 +119,12 @@
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
         <version>1.5.7-17</version>
+      </dependency>
+      <!-- The codec and the decompressors of Kafka's protocol. They are not its public API, so check each new version. -->
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-clients</artifactId>
+        <version>4.4.0</version>
       </dependency>
       <!-- JSON output of the commands -->
       <dependency>

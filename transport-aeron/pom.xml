@@ -9,7 +9,7 @@
     <version>0.2.0</version>
   </parent>
   <artifactId>transport-aeron</artifactId>
-  <description>The modules streams, replication, node and cli in one jar, and the packages of the venation command</description>
+  <description>The modules streams, replication, node, kafka and cli in one jar, and the packages of the venation command</description>
 
   <properties>
     <module.name>io.venation.transport</module.name>
@@ -54,6 +54,11 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -202,6 +207,7 @@
                   <fileset dir="streams/target/classes"/>
                   <fileset dir="replication/target/classes"/>
                   <fileset dir="node/target/classes"/>
+                  <fileset dir="kafka/target/classes"/>
                   <fileset dir="cli/target/classes"/>
                 </sync>
                 <!-- Surefire would run what a build of 0.1.0 has left -->
@@ -230,6 +236,7 @@
                 <source>replication/target/generated-sources/sbe</source>
                 <source>node/src/main/java</source>
                 <source>node/target/generated-sources/sbe</source>
+                <source>kafka/src/main/java</source>
                 <source>cli/src/main/java</source>
               </sources>
             </configuration>

@@ -27,6 +27,16 @@
       <artifactId>transport-aeron-node</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.venation</groupId>
+      <artifactId>transport-aeron-kafka</artifactId>
+    </dependency>
+    <!-- only for link run with Kafka clients -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

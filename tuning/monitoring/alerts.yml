@@ -88,6 +88,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.peer }} has not seen the epoch of {{ $labels.instance }}. Connect it, or keep writers away from it."
+      - alert: VenationLinkAlone
+        expr: venation_link_alone == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} acknowledges Kafka's acks=all without a copy. Connect another site."
       - alert: VenationLinkSiteOutdated
         expr: venation_link_peer_outdated == 1
         for: 15m

@@ -82,6 +82,11 @@
       </dependency>
       <dependency>
         <groupId>io.venation</groupId>
+        <artifactId>transport-aeron-kafka</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.venation</groupId>
         <artifactId>transport-aeron-cli</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -35,6 +35,9 @@ final class BuildProduct {
     private static final Pattern SIGNATURE_CLASSES =
             Pattern.compile("org/bouncycastle/(math|crypto|util|asn1|internal)/.*\\.class");
 
+    /** The launcher gives these jars only to {@code link run}. */
+    private static final Pattern KAFKA_JAR = Pattern.compile("kafka-clients-|lz4-java-|snappy-java-");
+
     private final Path lib;
     private final FileTime time;
     private final Set<Path> files = new HashSet<>();
@@ -52,7 +55,7 @@ final class BuildProduct {
             final Path jar = Path.of(isOwn ? args[1] : entry);
             final String name = isOwn ? "venation.jar" : jar.getFileName().toString();
             product.write(
-                    name,
+                    KAFKA_JAR.matcher(name).lookingAt() ? "kafka/" + name : name,
                     name.startsWith("picocli-")
                             ? modernize(jar)
                             : name.startsWith("bcprov-") ? reduce(jar) : Files.readAllBytes(jar));

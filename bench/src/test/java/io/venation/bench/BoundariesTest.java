@@ -74,6 +74,7 @@ final class BoundariesTest {
             "transfer",
             "peer",
             "link",
+            "kafka",
             "host",
             "cli",
             "bench");
@@ -202,6 +203,7 @@ final class BoundariesTest {
                 "transport-aeron/streams",
                 "transport-aeron/replication",
                 "transport-aeron/node",
+                "transport-aeron/kafka",
                 "transport-aeron/cli")) {
             final Path pom = Path.of(System.getProperty("venation.root"), module, "pom.xml");
             for (final String dependency : Files.readString(pom).split("<dependency>")) {

@@ -1,10 +1,10 @@
 package io.venation.bench.internal.message;
 
-import java.io.InputStream;
-import io.venation.tuning.internal.TypedText;
 import io.venation.cli.CommandFailure;
 import io.venation.message.MessageLimits;
+import io.venation.tuning.internal.TypedText;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

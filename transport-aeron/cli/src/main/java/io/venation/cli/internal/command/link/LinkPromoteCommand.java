@@ -6,6 +6,7 @@ import io.venation.cli.VenationMain;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.Signals;
 import io.venation.journal.internal.Epoch;
+import io.venation.link.StreamStatus;
 import io.venation.link.internal.site.Promotion;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.SystemEpochClock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** Implements {@code venation link promote}, which makes this site the original of a stream. */
@@ -38,8 +40,19 @@ public final class LinkPromoteCommand extends StorageCommand {
                     "If the original is unreachable or refuses, take the stream over without it. This gives up what it has not replicated.")
     private boolean isForced;
 
+    @Option(
+            names = "--alone",
+            description =
+                    "With --force: let Kafka's acks=all mean durable at this site, until another site has caught up. An original"
+                            + " that has lost its peer can do that too.")
+    private boolean isAlone;
+
     @Override
     protected int run() throws IOException {
+        if (isAlone && !isForced) {
+            throw new ParameterException(
+                    spec().commandLine(), "--alone: gives up the copy of new records, so it needs --force");
+        }
         Signals.defer();
         try (Promotion promotion = new Promotion(directory, isForced, kernels(), SystemEpochClock.INSTANCE)) {
             Promotion.Result result = promotion.poll();
@@ -48,6 +61,10 @@ public final class LinkPromoteCommand extends StorageCommand {
                     throw new CommandFailure(
                             directory + ": interrupted. The original can have handed over, so run the command again");
                 }
+            }
+            if (isAlone) {
+                promotion.continueAlone();
+                console().error("warning: " + StreamStatus.ALONE_WARNING);
             }
             print(result);
         }
@@ -68,6 +85,7 @@ public final class LinkPromoteCommand extends StorageCommand {
         fields.put("epoch_id", result.epoch().id().toString());
         fields.put("changed", result.isChanged());
         fields.put("forced", wasForced);
+        fields.put("alone", isAlone);
         fields.put("missing", result.missing());
         console()
                 .line(

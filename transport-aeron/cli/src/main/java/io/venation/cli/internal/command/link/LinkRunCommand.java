@@ -14,6 +14,8 @@ import io.venation.cli.internal.option.NetworkOption;
 import io.venation.cli.internal.option.StorageCommand;
 import io.venation.cli.internal.process.ServeRunner;
 import io.venation.cli.internal.process.Signals;
+import io.venation.kafka.internal.KafkaEndpoint;
+import io.venation.kafka.internal.KafkaOptions;
 import io.venation.link.LinkSink;
 import io.venation.link.LinkSite;
 import io.venation.link.LinkSource;
@@ -46,6 +48,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  venation link run /srv/orders --listen 10.0.0.1:40914 --peer site-b --create",
+            "  venation link run /srv/orders --create --kafka 127.0.0.1:9092",
             "  venation link run --all-in /srv/streams --listen 10.0.0.2:40914 --peer site-a"
         })
 public final class LinkRunCommand extends StorageCommand {
@@ -121,6 +124,9 @@ public final class LinkRunCommand extends StorageCommand {
     @Mixin
     private PageOption pageOption;
 
+    @Mixin
+    private KafkaOption kafka;
+
     private List<Path> streams() throws IOException {
         if (parent == null) {
             return directories;
@@ -174,20 +180,24 @@ public final class LinkRunCommand extends StorageCommand {
                 : endpoint.address().getAddress().isAnyLocalAddress()
                         ? LinkSinkCommand.hostName() + ":" + listen.port()
                         : listen.text();
+        final KafkaOptions kafkaOptions = kafka.options(this::streams, !peers.isEmpty(), console()::error);
         Signals.defer();
         try (EmbeddedDriver driver = EmbeddedDriver.launch(line.options(), EmbeddedDriver.LOCAL_SILENCE_NS);
                 NodeConnections nodes = network.connections(driver, keys);
-                PageServer page = openPage(new CounterMetrics(driver.aeron()))) {
+                PageServer page = openPage(new CounterMetrics(driver.aeron()));
+                LinkSite site = new LinkSite(
+                        SessionContext.of(driver.aeron(), kernels(), nodes).counted(),
+                        new LinkSite.Network(
+                                ownName, endpoint, sources, mtu.bytes(), driver::lineStatus, console()::error),
+                        new LinkSite.Options(this::streams, creates, rewinds, restarts, keep.retention()));
+                KafkaEndpoint _ = kafka.open(kafkaOptions)) {
             return ServeRunner.run(
-                    new LinkSite(
-                            SessionContext.of(driver.aeron(), kernels(), nodes).counted(),
-                            new LinkSite.Network(
-                                    ownName, endpoint, sources, mtu.bytes(), driver::lineStatus, console()::error),
-                            new LinkSite.Options(this::streams, creates, rewinds, restarts, keep.retention())),
+                    site,
                     driver.newIdleStrategy(),
                     console(),
                     "running " + (first.size() == 1 ? first.getFirst() : first.size() + " streams") + " at "
-                            + listen.text() + NetworkOption.trusted("for", keys) + " until interrupted"
+                            + listen.text() + NetworkOption.trusted("for", keys) + kafka.greeting()
+                            + " until interrupted"
                             + page.greeting());
         } catch (final IllegalArgumentException e) {
             throw new ParameterException(spec().commandLine(), e.getMessage(), e);

@@ -6,10 +6,13 @@ import io.venation.cli.internal.option.StorageCommand;
 import io.venation.link.GapNote;
 import io.venation.link.LinkMessageReader;
 import io.venation.message.ControlledMessageHandler;
+import io.venation.message.MessageAttributes;
 import io.venation.message.MessageHeader;
 import io.venation.seal.RejectReason;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
@@ -88,7 +91,8 @@ final class MessageReading implements StreamReading {
             fields.put("sequence", header.receipt().sequence());
             fields.put("bytes", length);
             fields.put("data", Base64.getEncoder().encodeToString(message));
-            outputLength += output.putStringWithoutLengthAscii(outputLength, Json.of(fields) + '\n');
+            addAttributes(fields, header.attributes());
+            outputLength += output.putStringWithoutLengthUtf8(outputLength, Json.of(fields) + '\n');
         } else if (isFramed) {
             output.putInt(outputLength, length, ByteOrder.BIG_ENDIAN);
             output.putBytes(outputLength + Integer.BYTES, buffer, offset, length);
@@ -101,6 +105,32 @@ final class MessageReading implements StreamReading {
         return outputLength < BATCH_LENGTH
                 ? ControlledMessageHandler.Action.CONTINUE
                 : ControlledMessageHandler.Action.BREAK;
+    }
+
+    private static void addAttributes(final Map<String, Object> fields, final MessageAttributes attributes) {
+        if (!attributes.equals(MessageAttributes.NONE)) {
+            fields.put("null", attributes.isNull());
+            fields.put("timestamp_ms", attributes.timestampMs());
+            fields.put("key", base64(attributes.key()));
+            fields.put(
+                    "headers",
+                    attributes.headers().stream().map(MessageReading::fieldsOf).toList());
+        }
+    }
+
+    private static Map<String, Object> fieldsOf(final MessageAttributes.Header header) {
+        final Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("name", header.name());
+        fields.put("data", base64(header.value()));
+        return fields;
+    }
+
+    private static String base64(final ByteBuffer bytes) {
+        return bytes == null
+                ? null
+                : StandardCharsets.US_ASCII
+                        .decode(Base64.getEncoder().encode(bytes))
+                        .toString();
     }
 
     @Override

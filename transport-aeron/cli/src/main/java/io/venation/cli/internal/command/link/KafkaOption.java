@@ -1,0 +1,158 @@
+package io.venation.cli.internal.command.link;
+
+import io.venation.cli.CommandFailure;
+import io.venation.cli.internal.option.HostPort;
+import io.venation.kafka.internal.KafkaEndpoint;
+import io.venation.kafka.internal.KafkaOptions;
+import io.venation.kafka.internal.PemFiles;
+import io.venation.link.Acknowledgement;
+import io.venation.link.Compression;
+import io.venation.link.LinkSite;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.agrona.concurrent.SystemNanoClock;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Defines the options with which {@code link run} serves Kafka's clients. Without {@code --kafka}, no class of Kafka is loaded. */
+final class KafkaOption {
+    private static final String NAME = "--kafka";
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    @Option(
+            names = NAME,
+            paramLabel = "HOST:PORT",
+            converter = HostPort.Converter.class,
+            description =
+                    "Serve Kafka's clients at this address. Each stream is a topic with one partition. Outside loopback, this needs"
+                            + " --kafka-cert and --kafka-users.")
+    private HostPort address;
+
+    @Option(
+            names = "--kafka-advertise",
+            paramLabel = "HOST:PORT",
+            converter = HostPort.Converter.class,
+            description =
+                    "Address that clients get for their further connections, such as that of a proxy (default: that of --kafka, with the"
+                            + " host name for 0.0.0.0).")
+    private HostPort advertised;
+
+    @Option(
+            names = "--kafka-cert",
+            paramLabel = "FILE",
+            description = "Use TLS with this certificate and those of its issuers, in PEM.")
+    private Path certificate;
+
+    @Option(
+            names = "--kafka-key",
+            paramLabel = "FILE",
+            description = "Key of the certificate, in PEM (default: it is in the file of --kafka-cert).")
+    private Path key;
+
+    @Option(
+            names = "--kafka-users",
+            paramLabel = "FILE",
+            description =
+                    "Require a login with SASL/PLAIN. Each line has a name, a password, and permissions such as read:orders,write:orders.")
+    private Path users;
+
+    @Option(
+            names = "--kafka-convert",
+            description =
+                    "Let Kafka's producers write to a stream that has messages of release a1c51b39. That release can then neither read nor"
+                            + " copy it.")
+    private boolean converts;
+
+    @Option(
+            names = "--acknowledge",
+            paramLabel = "LEVEL",
+            converter = AcknowledgementName.class,
+            description =
+                    "What Kafka's acks=all means: durable, or replicated=K (default: replicated=1 with --peer, otherwise durable).")
+    private Acknowledgement acknowledgement;
+
+    @Option(
+            names = "--compress",
+            paramLabel = "none|zstd[:LEVEL]",
+            converter = LinkWriteCommand.CompressionName.class,
+            description =
+                    "Compression of the records of Kafka's producers in the journal (default: as before; zstd for a new or converted stream).")
+    private Compression compression;
+
+    /** Checks the options, and reads their files. Returns null without {@code --kafka}. */
+    KafkaOptions options(final LinkSite.Directories directories, final boolean hasPeers, final Consumer<String> log)
+            throws IOException {
+        if (address == null) {
+            require(
+                    advertised == null
+                            && certificate == null
+                            && key == null
+                            && users == null
+                            && !converts
+                            && compression == null,
+                    "--compress and the options --kafka-* need --kafka HOST:PORT");
+            return null;
+        }
+        final InetAddress host = address.address();
+        require(
+                host.isLoopbackAddress() || (certificate != null && users != null),
+                NAME + "=" + address.text() + ": is not loopback, so it needs --kafka-cert and --kafka-users");
+        require(key == null || certificate != null, "--kafka-key: needs --kafka-cert");
+        require(
+                !(acknowledgement instanceof Acknowledgement.Written),
+                "--acknowledge=written: must be durable or replicated=K with " + NAME);
+        final HostPort named = advertised == null && host.isAnyLocalAddress()
+                ? new HostPort(LinkSinkCommand.hostName(), address.port(), null)
+                : Objects.requireNonNullElse(advertised, address);
+        return new KafkaOptions(
+                new InetSocketAddress(host, address.port()),
+                InetSocketAddress.createUnresolved(named.host(), named.port()),
+                certificate == null
+                        ? null
+                        : PemFiles.serverContext(certificate, Objects.requireNonNullElse(key, certificate)),
+                users == null ? null : new KafkaUsers(users, SystemNanoClock.INSTANCE, log),
+                directories,
+                new KafkaOptions.Writing(
+                        Objects.requireNonNullElse(
+                                acknowledgement,
+                                hasPeers ? new Acknowledgement.Replicated(1) : new Acknowledgement.Durable()),
+                        compression,
+                        converts),
+                log);
+    }
+
+    private void require(final boolean holds, final String problem) {
+        if (!holds) {
+            throw new ParameterException(spec.commandLine(), problem);
+        }
+    }
+
+    /** Starts to listen. Returns null without options. */
+    KafkaEndpoint open(final KafkaOptions options) throws IOException {
+        try {
+            return options == null ? null : new KafkaEndpoint(options);
+        } catch (final BindException e) {
+            throw new CommandFailure(
+                    "cannot listen at " + address.text() + ": " + e.getMessage() + ". Choose another address with "
+                            + NAME + ", or find the process that uses the port: ss -ltnp 'sport = :" + address.port()
+                            + "'",
+                    e);
+        } catch (final NoClassDefFoundError e) {
+            throw new CommandFailure(
+                    NAME + " needs the jars in lib/kafka on the class path. Start it with the launcher `venation`", e);
+        }
+    }
+
+    String greeting() {
+        return address == null ? "" : ", and for Kafka's clients at " + address.text() + ",";
+    }
+}

@@ -1,0 +1,137 @@
+package io.venation.kafka.internal;
+
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.SystemNanoClock;
+
+/** Accepts Kafka's clients, and ends the connections that exceed a time limit. It has its own threads. */
+public final class KafkaEndpoint implements AutoCloseable {
+    static final int CONNECTION_LIMIT = 1_024;
+
+    private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final long STACK_LENGTH = 512 << 10;
+
+    private final KafkaOptions options;
+    private final Events events;
+    private final Topics topics;
+    private final Groups groups = new Groups(SystemNanoClock.INSTANCE);
+    private final Requests requests;
+    private final MemoryBudget requestMemory = new MemoryBudget();
+    private final MemoryBudget replyMemory = new MemoryBudget();
+    private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+    private final ServerSocket server = new ServerSocket();
+    private final Thread acceptor = thread("accept", this::accept);
+    private final Thread timer = thread("timer", this::watch);
+
+    /** Starts to listen. */
+    public KafkaEndpoint(final KafkaOptions options) throws IOException {
+        this.options = options;
+        events = new Events(options.log());
+        topics = new Topics(options, events, this::closeConnections);
+        requests = new Requests(options, topics, groups, events);
+        try {
+            server.setReuseAddress(true);
+            server.bind(options.address(), CONNECTION_LIMIT);
+        } catch (final IOException e) {
+            server.close();
+            throw e;
+        }
+        topics.list();
+        acceptor.start();
+        timer.start();
+    }
+
+    /** Returns a thread that is not started. No thread of this package is interrupted, because that would close the files it uses. */
+    static Thread thread(final String purpose, final Runnable task) {
+        return Thread.ofPlatform()
+                .name("venation-kafka-" + purpose)
+                .daemon()
+                .stackSize(STACK_LENGTH)
+                .unstarted(task);
+    }
+
+    /** Waits for a thread, even if the caller is interrupted. */
+    static void join(final Thread thread) {
+        boolean isInterrupted = false;
+        while (thread.isAlive()) {
+            try {
+                thread.join();
+            } catch (final InterruptedException _) {
+                isInterrupted = true;
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void accept() {
+        while (!server.isClosed()) {
+            Socket socket = null;
+            try {
+                socket = server.accept();
+                if (makeRoom()) {
+                    final Connection connection =
+                            new Connection(socket, options, requests, requestMemory, replyMemory, events);
+                    connections.add(connection);
+                    connection.start(() -> connections.remove(connection));
+                } else {
+                    events.report("refused a client, because " + CONNECTION_LIMIT + " are connected");
+                    socket.close();
+                }
+            } catch (final IOException | OutOfMemoryError e) { // the system has no more descriptors or threads
+                CloseHelper.quietClose(socket);
+                if (!server.isClosed()) {
+                    events.report("cannot accept a client: " + e.getMessage());
+                    LockSupport.parkNanos(TICK_NS);
+                }
+            }
+        }
+    }
+
+    /** A new connection replaces the oldest one that has sent no request, or has not logged in. */
+    private boolean makeRoom() {
+        if (connections.size() >= CONNECTION_LIMIT) {
+            connections.stream()
+                    .filter(connection -> !connection.isEstablished())
+                    .min(Comparator.comparingLong(Connection::startNs))
+                    .ifPresent(oldest -> {
+                        oldest.close();
+                        connections.remove(oldest);
+                    });
+        }
+        return connections.size() < CONNECTION_LIMIT;
+    }
+
+    private void watch() {
+        while (!server.isClosed()) {
+            final long nowNs = System.nanoTime();
+            connections.forEach(connection -> connection.checkTime(nowNs));
+            groups.checkTime();
+            LockSupport.parkNanos(TICK_NS);
+        }
+    }
+
+    private void closeConnections() {
+        connections.forEach(Connection::close);
+    }
+
+    /** Ends all connections, and forces the accepted records to disk. */
+    @Override
+    public void close() {
+        CloseHelper.quietClose(server);
+        LockSupport.unpark(timer);
+        join(acceptor);
+        join(timer);
+        closeConnections();
+        connections.forEach(Connection::join);
+        topics.close();
+    }
+}

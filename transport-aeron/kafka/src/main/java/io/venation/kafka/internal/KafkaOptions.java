@@ -1,0 +1,53 @@
+package io.venation.kafka.internal;
+
+import io.venation.link.Acknowledgement;
+import io.venation.link.Compression;
+import io.venation.link.LinkSite;
+import java.net.InetSocketAddress;
+import java.util.Set;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
+
+/**
+ * Contains the settings of a {@link KafkaEndpoint}.
+ *
+ * @param address     to listen at.
+ * @param advertised  the address that clients get for their further connections. Its host is not resolved.
+ * @param tls         null for plain TCP.
+ * @param users       null if clients need no login.
+ * @param directories of the streams.
+ * @param writing     how producers write.
+ * @param log         receives one line for each event, on any thread.
+ */
+public record KafkaOptions(
+        InetSocketAddress address,
+        InetSocketAddress advertised,
+        SSLContext tls,
+        Users users,
+        LinkSite.Directories directories,
+        Writing writing,
+        Consumer<String> log) {
+    /**
+     * Contains the settings of the writers.
+     *
+     * @param acknowledgement what {@code acks=all} means.
+     * @param compression     null keeps that of the stream.
+     * @param converts        whether a stream that release a1c51b39 can read may get the format of records.
+     */
+    public record Writing(Acknowledgement acknowledgement, Compression compression, boolean converts) {}
+
+    /** Finds the users. Any thread calls it for each request. */
+    @FunctionalInterface
+    public interface Users {
+        /** Returns null if no user has the name. */
+        User find(String name);
+    }
+
+    /** A login. Each permission is {@code read:} or {@code write:}, and the name of a stream or {@code *}. */
+    public record User(String name, String password, Set<String> permissions) {
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.venation.kafka.internal;
+
+import io.venation.tuning.internal.TypedText;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+
+/** Reads the certificate and the key of a TLS server. */
+public final class PemFiles {
+    private static final Pattern KEY = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]*)-----END PRIVATE KEY-----");
+    private static final int LENGTH_LIMIT = 1 << 20;
+
+    private PemFiles() {}
+
+    /**
+     * Returns the context of a server. Both arguments can name the same file.
+     *
+     * @param chainFile the certificate, then those of its issuers.
+     * @param keyFile   its key in PKCS #8, without a password.
+     */
+    public static SSLContext serverContext(final Path chainFile, final Path keyFile) throws IOException {
+        final Certificate[] chain = chain(chainFile);
+        final Matcher text = KEY.matcher(read(keyFile));
+        if (!text.find()) {
+            throw new IOException(keyFile + ": has no key in PKCS #8 without a password. Convert it: openssl pkey -in "
+                    + keyFile + " -out NEW");
+        }
+        try {
+            final PrivateKey key = KeyFactory.getInstance(
+                            chain[0].getPublicKey().getAlgorithm())
+                    .generatePrivate(
+                            new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(text.group(1))));
+            requirePair(key, chain[0]);
+            final KeyStore store = KeyStore.getInstance("PKCS12");
+            store.load(null, null);
+            store.setKeyEntry("server", key, new char[0], chain);
+            final KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            managers.init(store, new char[0]);
+            final SSLContext context = SSLContext.getInstance("TLS");
+            context.init(managers.getKeyManagers(), null, null);
+            return context;
+        } catch (final GeneralSecurityException | IllegalArgumentException e) {
+            throw new IOException(
+                    keyFile + ": is not the key of the first certificate in " + chainFile
+                            + ", or their issuers are out of order",
+                    e);
+        }
+    }
+
+    private static String read(final Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return TypedText.read(in, file.toString(), LENGTH_LIMIT).stream()
+                    .map(line -> TypedText.strip(line.exact()))
+                    .collect(Collectors.joining("\n"));
+        }
+    }
+
+    private static Certificate[] chain(final Path file) throws IOException {
+        final List<Certificate> chain = new ArrayList<>();
+        try {
+            final Matcher text = Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*)-----END")
+                    .matcher(read(file));
+            while (text.find()) {
+                chain.add(CertificateFactory.getInstance("X.509")
+                        .generateCertificate(
+                                new ByteArrayInputStream(Base64.getMimeDecoder().decode(text.group(1)))));
+            }
+        } catch (final GeneralSecurityException | IllegalArgumentException e) {
+            throw new IOException(
+                    file + ": certificate " + (chain.size() + 1) + " is malformed. Copy the file again", e);
+        }
+        if (chain.isEmpty()) {
+            throw new IOException(
+                    file + ": has no line -----BEGIN CERTIFICATE-----. Give a certificate in the format PEM");
+        }
+        return chain.toArray(Certificate[]::new);
+    }
+
+    private static void requirePair(final PrivateKey key, final Certificate certificate)
+            throws GeneralSecurityException {
+        final Signature signature = Signature.getInstance(
+                switch (key.getAlgorithm()) {
+                    case "RSA" -> "SHA256withRSA";
+                    case "EC" -> "SHA256withECDSA";
+                    default -> key.getAlgorithm();
+                });
+        signature.initSign(key);
+        final byte[] signed = signature.sign();
+        signature.initVerify(certificate.getPublicKey());
+        if (!signature.verify(signed)) {
+            throw new GeneralSecurityException("the key belongs to another certificate");
+        }
+    }
+}

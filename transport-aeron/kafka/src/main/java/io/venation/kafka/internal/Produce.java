@@ -1,0 +1,122 @@
+package io.venation.kafka.internal;
+
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.RecordBatch;
+
+/** Appends the batches of a request at once, and answers when they are acknowledged. Any thread. */
+final class Produce {
+    /** Clients give up at once after this error. After others, they try again until their timeout. */
+    static final Errors NO_TRANSACTIONS = Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+
+    private static final short ALL = -1;
+    private static final int TIMEOUT_LIMIT_MS = 300_000;
+
+    /** A batch that waits for its acknowledgement. */
+    private record Appended(Topic topic, TopicWriter writer, long end, PartitionProduceResponse answer) {}
+
+    private final Topics topics;
+    private final Events events;
+    private final SecureRandom random = new SecureRandom();
+
+    Produce(final Topics topics, final Events events) {
+        this.topics = topics;
+        this.events = events;
+    }
+
+    /** An id has 63 random bits, so no two sites give the same one, and no client guesses that of another. */
+    InitProducerIdResponseData newProducer(final InitProducerIdRequestData request) {
+        final InitProducerIdResponseData response = new InitProducerIdResponseData();
+        return request.transactionalId() == null
+                ? response.setProducerId(random.nextLong() >>> 1)
+                : response.setErrorCode(NO_TRANSACTIONS.code()).setProducerEpoch(RecordBatch.NO_PRODUCER_EPOCH);
+    }
+
+    Reply append(
+            final ProduceRequestData request,
+            final short version,
+            final Client client,
+            final MemoryBudget.Lease memory) {
+        final short acks = request.acks();
+        final long deadlineNs =
+                System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.clamp(request.timeoutMs(), 0, TIMEOUT_LIMIT_MS));
+        final ProduceResponseData response = new ProduceResponseData();
+        final List<Appended> appended = new ArrayList<>();
+        boolean isLast = false;
+        for (final ProduceRequestData.TopicProduceData data : request.topicData()) {
+            final List<PartitionProduceResponse> answers = new ArrayList<>();
+            response.responses()
+                    .add(new ProduceResponseData.TopicProduceResponse()
+                            .setName(data.name())
+                            .setPartitionResponses(answers));
+            for (final ProduceRequestData.PartitionProduceData partition : data.partitionData()) {
+                final PartitionProduceResponse answer = new PartitionProduceResponse().setIndex(partition.index());
+                answers.add(answer);
+                try {
+                    requireOptions(request);
+                    final Topic topic = topics.find(data.name(), partition.index(), client.mayWrite(data.name()));
+                    answer.setLogStartOffset(topic.readers.lastKnownFirst());
+                    final TopicWriter writer = topic.writers.require(acks == ALL);
+                    final RecordDecoder.Batch batch = RecordDecoder.decode(partition.records(), version, memory);
+                    answer.setBaseOffset(writer.append(batch, deadlineNs, client));
+                    appended.add(new Appended(
+                            topic, writer, answer.baseOffset() + batch.entries().count(), answer));
+                } catch (final ApiException e) {
+                    refuse(answer, Errors.forException(e)).setErrorMessage(e.getMessage());
+                    // A proxy sends the next connection to the original. With acks=0, only the end of this one shows an
+                    // error.
+                    isLast |= acks == 0 || e instanceof NotLeaderOrFollowerException;
+                    if (acks == 0) {
+                        events.report(data.name() + ": dropped a batch with acks=0: " + e.getMessage());
+                    }
+                }
+            }
+        }
+        final Reply reply = _ -> acks == 0 ? null : await(response, appended, acks == ALL, deadlineNs, client);
+        return isLast ? Reply.last(reply) : reply;
+    }
+
+    private static void requireOptions(final ProduceRequestData request) {
+        if (request.transactionalId() != null) {
+            throw NO_TRANSACTIONS.exception();
+        }
+        if (request.acks() < ALL || request.acks() > 1) {
+            throw Errors.INVALID_REQUIRED_ACKS.exception();
+        }
+    }
+
+    private static ProduceResponseData await(
+            final ProduceResponseData response,
+            final List<Appended> appended,
+            final boolean waitsForAll,
+            final long deadlineNs,
+            final Client client) {
+        for (final Appended batch : appended) {
+            Topic.await(
+                    List.of(batch.topic),
+                    () -> batch.writer.outcome(batch.end, waitsForAll) != null,
+                    deadlineNs,
+                    client);
+            final Errors outcome = batch.writer.outcome(batch.end, waitsForAll);
+            if (outcome != Errors.NONE) {
+                refuse(batch.answer, Objects.requireNonNullElse(outcome, Errors.REQUEST_TIMED_OUT));
+            }
+        }
+        return response;
+    }
+
+    private static PartitionProduceResponse refuse(final PartitionProduceResponse answer, final Errors error) {
+        return answer.setErrorCode(error.code()).setBaseOffset(-1);
+    }
+}

@@ -1,0 +1,141 @@
+package io.venation.kafka.internal;
+
+import io.venation.journal.Retention;
+import io.venation.link.internal.batch.BatchWriter;
+import io.venation.link.internal.write.CommitThread;
+import io.venation.link.internal.write.JournalWriter;
+import io.venation.message.MessageLimits;
+import io.venation.message.internal.MessageLayout;
+import io.venation.message.internal.MessageSender;
+import io.venation.message.internal.SendingThread;
+import io.venation.seal.ResultCode;
+import java.io.IOException;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.SystemNanoClock;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Holds the journal of a topic for its producers, within one epoch. Any thread. */
+final class TopicWriter implements AutoCloseable {
+    private static final int QUEUE_LENGTH = 4 << 20;
+    private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(200);
+
+    private final Topic topic;
+    private final SendingThread writingThread = new SendingThread("venation-link-write", this::onError);
+    private final CommitThread commitThread = new CommitThread(this::onError);
+    private final JournalWriter writer;
+    private final BatchWriter batches;
+    private final UUID epochId;
+    private volatile boolean isClosed;
+
+    TopicWriter(final Topic topic, final KafkaOptions.Writing writing) throws IOException {
+        this.topic = topic;
+        writer = new JournalWriter(
+                topic.directory,
+                writing.acknowledgement(),
+                Retention.ALL, // the site applies its own
+                writing.compression(),
+                true,
+                new MessageSender.Options(
+                        MessageLimits.DEFAULT_MAX_LENGTH,
+                        QUEUE_LENGTH,
+                        false,
+                        SystemNanoClock.INSTANCE,
+                        SystemEpochClock.INSTANCE),
+                writingThread,
+                commitThread::wake);
+        try {
+            epochId = writer.journal.control().state().epoch().id();
+            batches = new BatchWriter(topic.directory, writer, SystemNanoClock.INSTANCE);
+        } catch (final IOException | RuntimeException e) {
+            close();
+            throw e;
+        }
+        commitThread.start(this::commit);
+    }
+
+    private void commit() {
+        batches.commit();
+        topic.wake();
+        final IOException failure = writer.failure();
+        if (failure != null && !writer.isStopped()) {
+            topic.events.report(topic.name + ": " + failure.getMessage());
+        }
+    }
+
+    private void onError(final Throwable error) {
+        topic.events.report(topic.name + ": the writer starts again after " + error);
+        writer.onError(error);
+    }
+
+    /** Returns the offset of the first record, or throws the error for the client. */
+    long append(final RecordDecoder.Batch batch, final long deadlineNs, final Client client) {
+        long result;
+        while ((result = tryAppend(batch)) == ResultCode.BACK_PRESSURED
+                && deadlineNs - System.nanoTime() > 0
+                && !client.isGone()) {
+            LockSupport.parkNanos(PAUSE_NS);
+        }
+        if (result < 0) {
+            throw refusal(result);
+        }
+        return result;
+    }
+
+    private synchronized long tryAppend(final RecordDecoder.Batch batch) {
+        return batches.append(batch.producer(), batch.entries(), MessageLayout.NO_POSITION);
+    }
+
+    private ApiException refusal(final long code) {
+        if (code == ResultCode.DISK_FULL || code == ResultCode.DISK_FAILED) {
+            return topic.storageError(new IOException(
+                    code == ResultCode.DISK_FULL ? "the disk is full. Free space" : "the disk has failed. Repair it"));
+        }
+        return Map.of(
+                        BatchWriter.OUT_OF_ORDER, Errors.OUT_OF_ORDER_SEQUENCE_NUMBER,
+                        BatchWriter.UNKNOWN_PRODUCER, Errors.UNKNOWN_PRODUCER_ID,
+                        BatchWriter.OLD_EPOCH, Errors.INVALID_PRODUCER_EPOCH,
+                        BatchWriter.TOO_MANY_PRODUCERS, Errors.THROTTLING_QUOTA_EXCEEDED,
+                        ResultCode.BACK_PRESSURED, Errors.REQUEST_TIMED_OUT)
+                .getOrDefault(code, Errors.NOT_LEADER_OR_FOLLOWER)
+                .exception();
+    }
+
+    /** Returns the answer for the records before an offset, or null while it is open. Reads no file. */
+    Errors outcome(final long end, final boolean waitsForAll) {
+        final boolean isOver = isClosed; // first, because the last commit precedes it
+        final boolean isDurable = batches.durableCount() >= end;
+        final Topic.Progress progress = topic.progress();
+        final boolean isOwnEpoch = progress.state().epoch().id().equals(epochId);
+        if (isDurable && (!waitsForAll || (isOwnEpoch && progress.watermark() >= end))) {
+            return Errors.NONE;
+        }
+        return !isOwnEpoch || !progress.leads() || topic.isLost() || (isOver && !isDurable)
+                ? Errors.NOT_LEADER_OR_FOLLOWER
+                : null;
+    }
+
+    /** Returns whether the writer takes no more records. */
+    boolean isStopped() {
+        return writer.sender.isClosed();
+    }
+
+    @Override
+    public void close() {
+        writer.sender.closeInput();
+        writingThread.close();
+        commitThread.close();
+        try {
+            writer.close();
+        } catch (final IOException e) {
+            topic.events.report(topic.name + ": " + e.getMessage());
+        } finally {
+            isClosed = true;
+            topic.wake();
+        }
+    }
+}

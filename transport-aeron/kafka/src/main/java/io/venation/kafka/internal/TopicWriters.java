@@ -1,0 +1,120 @@
+package io.venation.kafka.internal;
+
+import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Watermark;
+import io.venation.link.internal.write.Originals;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.agrona.CloseHelper;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Decides whether a topic takes records, and opens a writer at the first one. Until then, another program can write. Any thread. */
+final class TopicWriters implements AutoCloseable {
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long SITES_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final Topic topic;
+    private final KafkaOptions.Writing writing;
+    private final ReentrantLock lock = new ReentrantLock();
+    private volatile TopicWriter writer;
+
+    /** Until then, enough sites count as connected. */
+    private volatile long connectedNs = System.nanoTime();
+
+    private ApiException failure;
+    private long failedNs;
+
+    TopicWriters(final Topic topic, final KafkaOptions.Writing writing) {
+        this.topic = topic;
+        this.writing = writing;
+    }
+
+    /** Returns the writer, or throws the error for the client. */
+    TopicWriter require(final boolean waitsForAll) {
+        final SiteState state = topic.presentProgress().state();
+        if (!state.isWritable()) {
+            throw Errors.NOT_LEADER_OR_FOLLOWER.exception("this site is not the original of the stream");
+        }
+        if (waitsForAll && !Watermark.isAlone(state)) {
+            requireSites(state);
+        }
+        final TopicWriter present = writer;
+        return present == null || present.isStopped() ? open() : present;
+    }
+
+    private void requireSites(final SiteState state) {
+        final int required = Originals.siteCount(writing.acknowledgement());
+        if (required == 0 || System.nanoTime() - connectedNs < 0) {
+            return;
+        }
+        final long connected = topic.control.peers().stream()
+                .filter(site -> site.isStreaming()
+                        && !site.isSource()
+                        && site.isIn(state.epoch().id()))
+                .count();
+        if (connected < required) {
+            final String problem = connected + " of " + required + " other sites are connected";
+            topic.events.report(topic.name + ": refused acks=all, because " + problem
+                    + ". If a site is lost: venation link promote --force --alone " + topic.directory);
+            throw Errors.NOT_ENOUGH_REPLICAS.exception(problem);
+        }
+        connectedNs = System.nanoTime() + SITES_NS;
+    }
+
+    private TopicWriter open() {
+        lock.lock();
+        try {
+            releaseIfStopped();
+            if (writer == null) {
+                requireFormat();
+                if (topic.isLost() || (failure != null && System.nanoTime() - failedNs < RETRY_NS)) {
+                    throw failure == null ? Errors.NOT_LEADER_OR_FOLLOWER.exception() : failure;
+                }
+                writer = new TopicWriter(topic, writing);
+            }
+            return writer;
+        } catch (final IOException e) {
+            failure = topic.storageError(e);
+            failedNs = System.nanoTime();
+            throw failure;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void requireFormat() {
+        if (topic.control.isContentDecided() && !topic.control.hasBlocks() && !writing.converts()) {
+            final String problem = "the stream has the format of release a1c51b39, which has no keys and headers."
+                    + " Update all sites and readers, and start `venation link run` with --kafka-convert";
+            topic.events.report(topic.name + ": " + problem);
+            throw Errors.UNSUPPORTED_FOR_MESSAGE_FORMAT.exception(problem);
+        }
+    }
+
+    /** Closes a writer that has stopped. Does not wait for one that starts. */
+    void releaseIfStopped() {
+        if (writer != null && lock.tryLock()) {
+            try {
+                if (writer != null && writer.isStopped()) {
+                    close();
+                }
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        lock.lock();
+        try {
+            final TopicWriter former = writer;
+            writer = null;
+            CloseHelper.close(former);
+        } finally {
+            lock.unlock();
+        }
+    }
+}
