@@ -1,0 +1,119 @@
+package io.venation.kafka.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.venation.journal.FrameJournal;
+import io.venation.journal.internal.FrameLocation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
+
+import java.nio.channels.FileChannel;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.StandardCopyOption;
+/** Repeats and reorders the batches of idempotent producers. {@code sim link} adds kills, failovers and damage. */
+final class ProducersTest extends SingleSite {
+    @Test
+    void shouldAnswerARepeatWithItsFirstOffset() throws Exception {
+        try (Wire wire = broker.connect()) {
+            for (int i = 0; i < 6; i++) {
+                wire.send(Wire.produceRequest(Wire.ALL, Wire.batch(7, 0, 2 * i, "a", "b")), 9);
+            }
+            for (int i = 0; i < 6; i++) {
+                assertEquals(2L * i, wire.produced());
+            }
+        }
+        try (Wire wire = broker.restart().connect()) {
+            assertEquals(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, wire.produce(Wire.ALL, Wire.batch(7, 0, 0, "a", "b")));
+            assertEquals(2L, wire.produce(Wire.ALL, Wire.batch(7, 0, 2, "a", "b")));
+            assertEquals(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, wire.produce(Wire.ALL, Wire.batch(7, 0, 13, "gap")));
+            assertEquals(Errors.UNKNOWN_PRODUCER_ID, wire.produce(Wire.ALL, Wire.batch(8, 0, 1, "second")));
+            assertEquals(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, wire.produce(Wire.ALL, Wire.batch(7, 1, 12, "new epoch")));
+            assertEquals(12L, wire.produce(Wire.ALL, Wire.batch(7, 1, 0, "new epoch")));
+            assertEquals(Errors.INVALID_PRODUCER_EPOCH, wire.produce(Wire.ALL, Wire.batch(7, 0, 12, "old epoch")));
+            assertEquals(13, wire.watermark());
+        }
+    }
+
+    @Test
+    void shouldRememberAProducerWhoseBatchesAreDeleted() throws Exception {
+        try (Wire wire = broker.connect()) {
+            assertEquals(0L, wire.produce(Wire.ALL, Wire.batch(7, 0, 0, "rare")));
+        }
+        for (int i = 0; i < 5 * SEGMENT_FRAMES; i += 7) {
+            try (Wire wire = broker.restart().connect()) {
+                assertEquals(0L, wire.produce(Wire.ALL, Wire.batch(7, 0, 0, "rare")));
+                for (int j = i; j < i + 7; j++) {
+                    assertEquals(j + 1L, wire.produce(Wire.ALL, Wire.batch(8, 0, j, "frequent")));
+                }
+            }
+            retain();
+        }
+        assertFalse(broker.read().contains("rare"));
+    }
+
+    @Test
+    void shouldKeepNoPartOfATornBatch() throws Exception {
+        final SplittableRandom random = new SplittableRandom(1);
+        final String[] values = Stream.generate(() -> random.longs(500).boxed().toList().toString()).limit(8).toArray(String[]::new);
+        final Path copy = Files.createDirectories(folder.resolve("killed").resolve(Broker.TOPIC));
+        try (Wire wire = broker.connect()) {
+            wire.produce(Wire.ALL, Wire.batch(7, 0, 0, "first"));
+            copyFiles(copy, name -> true);
+            wire.produce(Wire.ALL, Wire.batch(7, 0, 1, values));
+        }
+        copyFiles(copy, name -> name.startsWith("frames-"));
+        final FrameLocation location = FrameLocation.of(broker.directory, 4);
+        try (FileChannel file = FileChannel.open(copy.resolve(location.file().getFileName()), StandardOpenOption.WRITE)) {
+            file.truncate(location.payloadOffset());
+        }
+        try (Broker killed = new Broker(copy.getParent()).restart();
+                Wire wire = killed.connect()) {
+            assertEquals(List.of("first"), wire.fetch(0, 0));
+            assertEquals(1L, wire.produce(Wire.ALL, Wire.batch(7, 0, 1, values)));
+            assertEquals(broker.read(), killed.read());
+        }
+    }
+
+    private void copyFiles(final Path target, final Predicate<String> isWanted) throws IOException {
+        try (Stream<Path> files = Files.list(broker.directory)) {
+            for (final Path file : files.filter(path -> isWanted.test(path.getFileName().toString())).toList()) {
+                Files.copy(file, target.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+    }
+
+    @Test
+    void shouldNotGuessIfASequenceIsDamaged() throws Exception {
+        try (Wire wire = broker.connect()) {
+            wire.produce(Wire.ALL, Wire.batch(7, 0, 0, "first"));
+            wire.produce(Wire.ALL, Wire.batch(7, 0, 1, "second"));
+            wire.produce(Wire.ALL, Wire.plain("other"));
+        }
+        broker.restart();
+        damage(2);
+        try (Wire wire = broker.connect()) {
+            assertEquals(Errors.KAFKA_STORAGE_ERROR, wire.produce(Wire.ALL, Wire.batch(7, 0, 1, "second")));
+            assertTrue(broker.hasLogged("venation link verify"), broker.log::toString);
+        }
+    }
+
+    @Test
+    void shouldNotLetNewProducersDisplaceActiveOnes() throws Exception {
+        try (Broker large = new Broker(Files.createDirectory(folder.resolve("large"))).create(FrameJournal.SEGMENT_FRAMES);
+                Wire wire = large.connect()) {
+            for (int id = 0; id < 4_096; id++) {
+                wire.send(Wire.encode(Wire.produceRequest(0, Wire.batch(id, 0, 0, "x")), 9));
+            }
+            assertEquals(Errors.THROTTLING_QUOTA_EXCEEDED, wire.produce(Wire.ALL, Wire.batch(4_096, 0, 0, "x")));
+            assertEquals(0L, wire.produce(Wire.ALL, Wire.batch(0, 0, 0, "x")));
+        }
+    }
+}

@@ -1,0 +1,251 @@
+package io.venation.kafka.internal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import io.venation.MemoryFolder;
+import io.venation.SmallProfile;
+import io.venation.aeron.FreePort;
+import io.venation.aeron.LatticePlane;
+import io.venation.hashing.Kernels;
+import io.venation.journal.JournalControl;
+import io.venation.journal.PeerStatus;
+import io.venation.link.Acknowledgement;
+import io.venation.link.LinkEnd;
+import io.venation.link.LinkSite;
+import io.venation.link.StreamStatus;
+import io.venation.link.internal.site.Promotion;
+import io.venation.security.KeyDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.SystemEpochClock;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests acknowledgements, the high watermark and changes of the role, on real sites. */
+@SmallProfile
+@Timeout(120)
+final class SitesTest {
+    private final List<Site> sites = new ArrayList<>();
+
+    @TempDir(factory = MemoryFolder.class)
+    private Path folder;
+
+    /** Its link can stop while its endpoint runs. */
+    private final class Site {
+        final String name = "site-" + sites.size();
+        final String address = FreePort.findAddress();
+        final KeyDirectory keys = new KeyDirectory(folder.resolve(name).resolve("keys"));
+        final Broker broker = new Broker(folder.resolve(name));
+        LatticePlane plane;
+        LinkEnd link;
+
+        void connect() throws IOException {
+            final LinkSite.Options options = LinkSite.Options.of(broker.directory).rewinding();
+            plane = LatticePlane.launch();
+            link = LinkEnd.site(
+                    plane,
+                    keys,
+                    address,
+                    sites.stream().filter(other -> !other.equals(this)).map(other -> other.name).toList(),
+                    equals(sites.getFirst()) ? options.creating() : options);
+        }
+
+        void disconnect() {
+            CloseHelper.closeAll(link, plane);
+            link = null;
+            plane = null;
+        }
+
+        List<String> warnings() throws IOException {
+            try (JournalControl control = JournalControl.open(broker.directory)) {
+                return StreamStatus.of(broker.directory, control, System.currentTimeMillis()).warnings();
+            }
+        }
+
+        /** Repeats a request as a client does, until the site has enough peers. */
+        Object produce(final MemoryRecords records) throws Exception {
+            while (true) {
+                try (Wire wire = broker.connect()) {
+                    final Object answer = wire.produce(Wire.ALL, records);
+                    if (!(answer instanceof Errors error) || !(error.exception() instanceof RetriableException)) {
+                        return answer;
+                    }
+                }
+                Thread.sleep(20);
+            }
+        }
+
+        void awaitWatermark(final long offset) throws Exception {
+            try (Wire wire = broker.connect()) {
+                Broker.await(() -> wire.watermark() == offset);
+            }
+        }
+
+        void awaitPeers(final int count) throws Exception {
+            try (JournalControl control = JournalControl.open(broker.directory)) {
+                Broker.await(() -> control.peers().stream().filter(PeerStatus::isStreaming).count() == count);
+            }
+        }
+    }
+
+    private void start(final int count) throws Exception {
+        while (sites.size() < count) {
+            sites.add(new Site());
+        }
+        for (final Site site : sites) {
+            for (final Site other : sites) {
+                if (!other.equals(site)) {
+                    site.keys.trust(other.name, other.keys.key().id(), other.address, "read:orders", "promote:orders");
+                }
+            }
+            site.broker.writing = new KafkaOptions.Writing(new Acknowledgement.Replicated(count - 1), null, false);
+            site.broker.restart();
+            site.connect();
+        }
+        assertEquals(0L, sites.getFirst().produce(Wire.batch(7, 0, 0, "first")));
+    }
+
+    @AfterEach
+    void stop() {
+        for (final Site site : sites) {
+            site.broker.close();
+            site.disconnect();
+        }
+    }
+
+    @Test
+    void shouldContinueAProducerAndAGroupAfterASwitchover() throws Exception {
+        start(2);
+        final Site a = sites.getFirst();
+        final Site b = sites.getLast();
+        try (Wire atA = a.broker.connect();
+                Wire atB = b.broker.connect();
+                Wire refused = b.broker.connect()) {
+            final MetadataRequestData all = new MetadataRequestData().setTopics(null);
+            assertEquals(
+                    ((MetadataResponseData) atA.call(all, 12)).topics(), ((MetadataResponseData) atB.call(all, 12)).topics());
+            assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, refused.produce(1, Wire.plain("no")));
+            assertTrue(refused.isEnded());
+            assertEquals(List.of(), atB.fetch(9, 0), "a copy can lag");
+            assertEquals(Errors.NONE, atA.commit(Wire.commitRequest("billing", 1, 0)));
+
+            LinkSite.promote(b.broker.directory, false, Broker.TIMEOUT);
+            assertTrue(atA.isEnded());
+            assertEquals(0L, b.produce(Wire.batch(7, 0, 0, "first")));
+            assertEquals(1L, b.produce(Wire.batch(7, 0, 1, "second")));
+            Broker.await(() -> atB.committed("billing").equals(1L));
+        }
+        try (KafkaConsumer<String, String> consumer = a.broker.consumer()) {
+            consumer.assign(List.of(Broker.PARTITION));
+            assertEquals(
+                    List.of(0, 1),
+                    Broker.poll(consumer, 2).stream().map(record -> record.leaderEpoch().orElseThrow()).toList());
+        }
+    }
+
+    @Test
+    void shouldHideUnreplicatedRecordsUntilTheOriginalIsAlone() throws Exception {
+        start(2);
+        final Site a = sites.getFirst();
+        sites.getLast().disconnect();
+        a.awaitPeers(0);
+        try (Wire wire = a.broker.restart().connect()) {
+            assertEquals(Errors.NOT_ENOUGH_REPLICAS, wire.produce(Wire.ALL, Wire.plain("refused")));
+            assertEquals(1L, wire.produce(1, Wire.plain("local")));
+            assertEquals(1, wire.watermark());
+            assertEquals(List.of("first"), wire.fetch(0, 0));
+            assertEquals(List.of(), wire.fetch(2, 0));
+
+            continueAlone(a);
+            assertEquals(2L, wire.produce(Wire.ALL, Wire.plain("alone")));
+            assertEquals(List.of("local", "alone"), wire.fetch(1, 0));
+            assertTrue(a.warnings().contains(StreamStatus.ALONE_WARNING));
+        }
+        sites.getLast().connect();
+        Broker.await(() -> !a.warnings().contains(StreamStatus.ALONE_WARNING));
+        assertEquals(List.of("first", "local", "alone"), sites.getLast().broker.read());
+        sites.getLast().disconnect();
+        a.awaitPeers(0);
+        try (Wire wire = a.broker.restart().connect()) {
+            assertEquals(Errors.NOT_ENOUGH_REPLICAS, wire.produce(Wire.ALL, Wire.plain("refused")));
+            assertEquals(3, wire.watermark());
+        }
+    }
+
+    private static void continueAlone(final Site site) throws Exception {
+        try (Promotion promotion = new Promotion(site.broker.directory, true, Kernels.select(), SystemEpochClock.INSTANCE)) {
+            Broker.await(() -> promotion.poll() != null);
+            promotion.continueAlone();
+        }
+    }
+
+    @Test
+    void shouldShowARewindToConsumersAndProducers() throws Exception {
+        start(2);
+        final Site a = sites.getFirst();
+        final Site b = sites.getLast();
+        b.disconnect();
+        a.disconnect();
+        continueAlone(a);
+        assertEquals(1L, a.produce(Wire.batch(7, 0, 1, "lost", "lost")));
+        try (KafkaConsumer<String, String> consumer = a.broker.consumer("auto.offset.reset", "none")) {
+            consumer.assign(List.of(Broker.PARTITION));
+            consumer.seek(Broker.PARTITION, 0);
+            Broker.poll(consumer, 3);
+
+            continueAlone(b);
+            assertEquals(1L, b.produce(Wire.plain("x", "y", "z")));
+            a.connect();
+            b.connect();
+            Broker.await(() -> Files.exists(a.broker.directory.resolve("tail-1")));
+            a.awaitWatermark(4);
+            assertEquals(
+                    1,
+                    assertThrows(LogTruncationException.class, () -> Broker.poll(consumer, 1))
+                            .divergentOffsets()
+                            .get(Broker.PARTITION)
+                            .offset());
+        }
+        try (Wire wire = b.broker.connect()) {
+            assertEquals(Errors.NONE, wire.commit(Wire.commitRequest("billing", 3, 0)));
+            assertEquals(1L, wire.committed("billing"));
+        }
+        LinkSite.promote(a.broker.directory, false, Broker.TIMEOUT);
+        assertEquals(4L, a.produce(Wire.batch(7, 0, 1, "lost", "lost")));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldHideAtACopyWhatTheThirdSiteLacks() throws Exception {
+        start(3);
+        final Site a = sites.getFirst();
+        final Site b = sites.get(1);
+        b.awaitWatermark(1);
+        sites.getLast().disconnect();
+        try (Wire atA = a.broker.connect();
+                Wire atB = b.broker.connect();
+                JournalControl copy = JournalControl.open(b.broker.directory)) {
+            assertEquals(1L, atA.produce(1, Wire.plain("second")));
+            Broker.await(() -> b.broker.read().size() == 2 && copy.durable() == copy.written());
+            assertEquals(1, atB.watermark());
+            atB.send(Wire.fetchRequest(1, 30_000), 12);
+            sites.getLast().connect();
+            assertEquals(List.of("second"), atB.fetched());
+        }
+    }
+}
