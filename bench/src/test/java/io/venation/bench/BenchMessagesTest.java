@@ -105,7 +105,8 @@ final class BenchMessagesTest {
         for (final Object element : JSON.std.listFrom(BenchRuns.output(
                 "bench",
                 "messages",
-                "--parts=real-wan,delay-wan",
+                "--parts=real-wan,delay-wan,kafka-wan,kafka-lan",
+                "--clients=4",
                 "--rates=500",
                 "--rounds=1",
                 "--millis=20",
@@ -117,6 +118,8 @@ final class BenchMessagesTest {
         }
         assertTrue(medians.containsKey("real-wan-random venation-zstd / venation"), medians::toString);
         assertTrue(medians.get("delay-500/s-p50 no-loss") >= 80, "no message is faster than the round trip");
+        assertTrue(medians.get("kafka-wan-p50 venation") >= 80, "acks=all waits for the other site");
+        assertTrue(medians.containsKey("kafka-lan-memory venation"), medians::toString);
     }
 
     @Test

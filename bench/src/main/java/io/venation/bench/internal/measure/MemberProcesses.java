@@ -135,17 +135,17 @@ public final class MemberProcesses implements AutoCloseable {
 
     /** Returns the shared memory that a process uses. Needs Linux. */
     public long sharedBytes(final int member) throws IOException {
-        return memoryBytes(member, "status", "RssShmem:");
+        return memoryBytes(members.get(member).process, "status", "RssShmem:");
     }
 
     /** Returns the resident memory of a process. A page with several mappings is divided among them. Needs Linux. */
     public long residentBytes(final int member) throws IOException {
-        return memoryBytes(member, "smaps_rollup", "Pss:");
+        return memoryBytes(members.get(member).process, "smaps_rollup", "Pss:");
     }
 
-    private long memoryBytes(final int member, final String file, final String field) throws IOException {
-        final Path status =
-                Path.of("/proc", String.valueOf(members.get(member).process.pid()), file);
+    /** Returns a field of a file in {@code /proc}. */
+    public static long memoryBytes(final Process process, final String file, final String field) throws IOException {
+        final Path status = Path.of("/proc", String.valueOf(process.pid()), file);
         return Files.readAllLines(status).stream()
                 .filter(line -> line.startsWith(field))
                 .mapToLong(line -> 1_024 * Long.parseLong(line.replaceAll("\\D", "")))

@@ -43,6 +43,8 @@ import picocli.CommandLine.ParameterException;
             "  real-lan    rate of --input, compressed, plain and in Kafka (Linux, root)",
             "  real-wan    the same at 100 Mbit/s, 80 ms and 0.1 %% loss",
             "  delay-wan   delay at --rates on that WAN, and without loss (Linux, root)",
+            "  kafka-lan   Kafka's client at a link and at Kafka, and memory (Linux, root)",
+            "  kafka-wan   the same on that WAN with zstd, and the delay (Linux, root)",
             "",
             "To get Kafka, run this once in the checkout:",
             "  " + BenchMessagesCommand.KAFKA_BUILD
@@ -67,7 +69,9 @@ public final class BenchMessagesCommand extends RoundsCommand {
         BRIDGE_WAN,
         REAL_LAN,
         REAL_WAN,
-        DELAY_WAN;
+        DELAY_WAN,
+        KAFKA_LAN,
+        KAFKA_WAN;
 
         @Override
         public String toString() {
@@ -96,7 +100,7 @@ public final class BenchMessagesCommand extends RoundsCommand {
             paramLabel = "N",
             defaultValue = "400",
             description =
-                    "Duration of a turn (default ${DEFAULT-VALUE} ms; replicated takes 2 times that, idle, real and delay 10, the bridges 25).")
+                    "Duration of a turn (default ${DEFAULT-VALUE} ms; replicated takes 2 times that, idle, real, delay and kafka 10, the bridges 25).")
     private int millis;
 
     @Option(
@@ -104,7 +108,7 @@ public final class BenchMessagesCommand extends RoundsCommand {
             paramLabel = "SECONDS",
             defaultValue = "3",
             description =
-                    "Warm-up of a part (default ${DEFAULT-VALUE} s; round-trip takes up to 3 times that, the bridges 3, idle and delay 5, real 10, replicated 15).")
+                    "Warm-up of a part (default ${DEFAULT-VALUE} s; round-trip takes up to 3 times that, the bridges 3, idle and delay 5, real 10, replicated and kafka 15).")
     private int warmUpSeconds;
 
     @Option(
@@ -133,7 +137,7 @@ public final class BenchMessagesCommand extends RoundsCommand {
             names = "--input",
             paramLabel = "FILE",
             description =
-                    "Messages of the parts real and delay, one in each line. They repeat, so give 2 to 64 MiB (default: generated JSON).")
+                    "Messages of the parts real, delay and kafka, one in each line. They repeat, so give 2 to 64 MiB (default: generated JSON).")
     private Path input;
 
     @Option(
@@ -175,6 +179,13 @@ public final class BenchMessagesCommand extends RoundsCommand {
     private int kafkaBatchLength;
 
     @Option(
+            names = "--clients",
+            paramLabel = "N",
+            defaultValue = "100",
+            description = "Clients of the part kafka-lan (default ${DEFAULT-VALUE}).")
+    private int clientCount;
+
+    @Option(
             names = "--archive-window",
             paramLabel = "BYTES",
             description = "Receiver window of Aeron Archive's replication (default: one that suits the path).")
@@ -194,7 +205,10 @@ public final class BenchMessagesCommand extends RoundsCommand {
         if (kafkaLib == null && ClassPath.hasJar(KafkaCluster.defaultLib(), KafkaCluster.JAR_PREFIX)) {
             kafkaLib = KafkaCluster.defaultLib();
         }
-        if (kafkaLib == null && !Collections.disjoint(parts, List.of(Part.REPLICATED, Part.REAL_LAN, Part.REAL_WAN))) {
+        if (kafkaLib == null
+                && !Collections.disjoint(
+                        parts,
+                        List.of(Part.REPLICATED, Part.REAL_LAN, Part.REAL_WAN, Part.KAFKA_LAN, Part.KAFKA_WAN))) {
             Console.of(spec).error("this build has no Kafka. To get its rows, run in the checkout: " + KAFKA_BUILD);
         }
         output.line("%s, %s", Machine.describe(), Machine.kernels());
@@ -217,10 +231,14 @@ public final class BenchMessagesCommand extends RoundsCommand {
     private void measure(final Part part, final Plan plan)
             throws IOException, InterruptedException, ExecutionException, RunnerException {
         final String file = input == null ? "" : input.toAbsolutePath().toString();
-        final BridgePath path = (part == Part.REAL_LAN ? BridgePath.LAN : BridgePath.WAN).named(part.toString());
+        final BridgePath path = (part == Part.REAL_LAN || part == Part.KAFKA_LAN ? BridgePath.LAN : BridgePath.WAN)
+                .named(part.toString());
         switch (part) {
             case REAL_LAN, REAL_WAN ->
                 new RealRate(path, file, kafkaLib, kafkaBatchLength).measure(plan, output, Console.of(spec));
+            case KAFKA_LAN, KAFKA_WAN ->
+                new KafkaClients(path, file, kafkaLib, kafkaBatchLength, clientCount)
+                        .measure(plan, output, Console.of(spec));
             case DELAY_WAN ->
                 new SteadyDelay(path, file, rates, lossPercent / 100).measure(plan, output, Console.of(spec));
             case IPC -> IpcRate.measure(plan, output);
@@ -256,6 +274,7 @@ public final class BenchMessagesCommand extends RoundsCommand {
         requireRange("--mib", mebibytes, 1, 1 << 20);
         requireRange("--lone", loneCount, 1, 1_000_000);
         requireRange("--streams", streamCount, 2, 256);
+        requireRange("--clients", clientCount, 2, 1_000);
         requireRange("--kafka-batch", kafkaBatchLength, 1, 16 << 20);
         if (archiveWindowLength != null) {
             requireRange("--archive-window", archiveWindowLength, 16 << 10, 32 << 20);

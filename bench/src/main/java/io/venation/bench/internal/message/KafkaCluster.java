@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Runs two Kafka brokers and a client on loopback, each in its own JVM. Java runs their programs from the sources in
- * {@code bench/src/kafka}, so the build does not need Kafka.
+ * Runs two Kafka brokers and a client on loopback, each in its own JVM. Java runs the broker from its source in
+ * {@code bench/src/kafka}, so the build does not need Kafka's server.
  */
 final class KafkaCluster implements AutoCloseable {
     static final String JAR_PREFIX = "kafka_";
@@ -40,39 +40,37 @@ final class KafkaCluster implements AutoCloseable {
                     .map(ports -> "127.0.0.1:" + ports.first())
                     .toList();
         }
-        final String broker = program("KafkaBroker.java");
         for (int i = 0; i < CLIENT; i++) {
-            launch(
-                    lib,
-                    broker,
-                    Integer.toString(i),
-                    addresses.get(i),
-                    addresses.getLast(),
-                    folder.resolve("broker-" + i).toString());
+            processes.startCommand(
+                    broker(lib, i, addresses.get(i), addresses.getLast(), folder.resolve("broker-" + i)));
         }
         processes.awaitLine(0);
         final String version = processes.awaitLine(1);
-        launch(lib, program("KafkaLog.java"), addresses.getFirst(), Integer.toString(batchLength));
+        processes.startCommand(
+                client(KafkaLog.arguments(addresses.getFirst(), false, "all", "none", batchLength, null)));
         processes.awaitLine(CLIENT);
         return "Kafka " + version + ": two brokers, acks=all, batch.size=" + batchLength + ", no TLS, no fsync";
     }
 
-    static String program(final String name) {
-        return ClassPath.of(KafkaCluster.class)
-                .getParent()
-                .resolveSibling("src/kafka/java")
-                .resolve(name)
-                .toString();
+    static List<String> broker(
+            final Path lib, final int id, final String address, final String controller, final Path directory) {
+        final Path source =
+                ClassPath.of(KafkaCluster.class).getParent().resolveSibling("src/kafka/java/KafkaBroker.java");
+        return command(
+                List.of(System.getProperty("java.class.path"), lib + "/*"),
+                source.toString(),
+                Integer.toString(id),
+                address,
+                controller,
+                directory.toString());
     }
 
-    private void launch(final Path lib, final String source, final String... arguments) throws IOException {
-        processes.startCommand(command(lib, source, arguments));
+    static List<String> client(final String... arguments) {
+        return command(List.of(System.getProperty("java.class.path")), KafkaLog.class.getName(), arguments);
     }
 
-    /** Returns the command that runs a {@link #program}. */
-    static List<String> command(final Path lib, final String source, final String... arguments) {
-        final List<String> command =
-                ClassPath.command(List.of(System.getProperty("java.class.path"), lib + "/*"), source, arguments);
+    private static List<String> command(final List<String> classPath, final String main, final String... arguments) {
+        final List<String> command = ClassPath.command(classPath, main, arguments);
         // the heap of Kafka's own start script
         command.addAll(1, List.of("-Xms1g", "-Xmx1g", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error"));
         return command;
@@ -82,7 +80,7 @@ final class KafkaCluster implements AutoCloseable {
     double turn(final int length, final long durationNs, final long byteLimit)
             throws IOException, InterruptedException {
         processes.requireAlive();
-        return Double.parseDouble(processes.ask(CLIENT, length + " " + durationNs + " " + byteLimit));
+        return Double.parseDouble(processes.ask(CLIENT, "turn " + length + " " + durationNs + " " + byteLimit));
     }
 
     @Override

@@ -36,9 +36,11 @@ record RealRate(BridgePath path, String input, Path kafkaLib, int kafkaBatchLeng
         final long turnNs = plan.turnNs();
         final long plainBytes = Math.min(plan.byteLimit(), path.capacityBytes(turnNs));
         final long textBytes = Math.min(plan.byteLimit(), USUAL_RATIO * plainBytes);
+        // With acks=1, Kafka's producer does not wait for a WAN. Its turn ends when the second broker has all records.
+        final KafkaSites.Client client = new KafkaSites.Client("1", "zstd", kafkaBatchLength, input);
         try (EmulatedLine line = path.open(emulator, plan.folder(), 1)) {
             final KafkaSites kafka =
-                    kafkaLib == null ? null : new KafkaSites(line, plan.folder(), kafkaLib, kafkaBatchLength, input);
+                    kafkaLib == null ? null : KafkaSites.ofKafka(line, plan.folder(), kafkaLib, client);
             final LineSites sites =
                     new LineSites(line, Files.createDirectory(plan.folder().resolve("link")), 2 * plan.byteLimit());
             try (LinkLog compressed = sites.openLog(Compression.ZSTD);
@@ -66,7 +68,9 @@ record RealRate(BridgePath path, String input, Path kafkaLib, int kafkaBatchLeng
                                                 ? "Generated JSON"
                                                 : "Lines of " + Path.of(input).getFileName())
                                         + ". Venation: encrypted, fsync at both sites"
-                                        + (kafka == null ? "" : ". " + kafka));
+                                        + (kafka == null
+                                                ? ""
+                                                : ". " + kafka + ", " + client + ", until the high watermark"));
             }
         }
     }
