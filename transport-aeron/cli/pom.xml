@@ -143,6 +143,7 @@
                 <source>../streams/src/test/fixtures</source>
                 <source>../replication/src/test/fixtures</source>
                 <source>../node/src/test/fixtures</source>
+                <source>../kafka/src/test/fixtures</source>
               </sources>
             </configuration>
           </execution>

@@ -60,6 +60,7 @@
             <configuration>
               <sources>
                 <source>../streams/src/test/fixtures</source>
+                <source>src/test/fixtures</source>
               </sources>
             </configuration>
           </execution>

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.venation.link.internal.batch.BatchWriter;
 import io.venation.message.internal.BatchEntries;
 import java.nio.ByteBuffer;
@@ -12,7 +13,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.StreamSupport;
+import java.util.zip.CRC32C;
 import org.agrona.CloseHelper;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
@@ -35,9 +39,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.apache.kafka.common.compress.Compression;
-import java.util.zip.CRC32C;
-import java.util.stream.StreamSupport;
 /** Sends malformed, oversized and unfinished requests beside a client that must not notice. */
 final class BadClientTest extends SingleSite {
     private static final int CRC_OFFSET = 17;
@@ -58,9 +59,11 @@ final class BadClientTest extends SingleSite {
     @Test
     void shouldAnswerALaterApiVersionsInVersion0() throws Exception {
         try (Wire wire = broker.connect()) {
-            wire.send(ByteBuffer.wrap(Wire.encode(new ApiVersionsRequestData(), 3)).putShort(2, (short) 99).array());
-            final ApiVersionsResponseData response =
-                    new ApiVersionsResponseData(new ByteBufferAccessor(wire.receiveBytes().position(Integer.BYTES)), (short) 0);
+            wire.send(ByteBuffer.wrap(Wire.encode(new ApiVersionsRequestData(), 3))
+                    .putShort(2, (short) 99)
+                    .array());
+            final ApiVersionsResponseData response = new ApiVersionsResponseData(
+                    new ByteBufferAccessor(wire.receiveBytes().position(Integer.BYTES)), (short) 0);
             assertEquals(Errors.UNSUPPORTED_VERSION.code(), response.errorCode());
             assertEquals(0, response.apiKeys().find(ApiKeys.PRODUCE.id).minVersion());
             final EndTxnResponseData refusal = (EndTxnResponseData) wire.call(new EndTxnRequestData(), 3);
@@ -72,9 +75,13 @@ final class BadClientTest extends SingleSite {
     @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
     void shouldRefuseABatchBeyondTheLimit(final String codec) throws Exception {
         try (Wire wire = broker.connect()) {
-            assertEquals(Errors.MESSAGE_TOO_LARGE, wire.produce(1, compressed(codec, new SimpleRecord(new byte[BatchWriter.LENGTH_LIMIT]))));
-            assertEquals(0L, wire.produce(1, compressed(codec, new SimpleRecord(new byte[BatchWriter.LENGTH_LIMIT - 32]))));
-            assertEquals(BatchWriter.LENGTH_LIMIT - 32, ((String) ((List<?>) wire.fetch(0, 30_000)).getFirst()).length());
+            assertEquals(
+                    Errors.MESSAGE_TOO_LARGE,
+                    wire.produce(1, compressed(codec, new SimpleRecord(new byte[BatchWriter.LENGTH_LIMIT]))));
+            assertEquals(
+                    0L, wire.produce(1, compressed(codec, new SimpleRecord(new byte[BatchWriter.LENGTH_LIMIT - 32]))));
+            assertEquals(
+                    BatchWriter.LENGTH_LIMIT - 32, ((String) ((List<?>) wire.fetch(0, 30_000)).getFirst()).length());
         }
     }
 
@@ -84,17 +91,33 @@ final class BadClientTest extends SingleSite {
         final ByteBuffer bomb = compressed("snappy", record).buffer();
         bomb.put(DefaultRecordBatch.RECORD_BATCH_OVERHEAD, new byte[] {-1, -1, -1, -1, 7});
         final ByteBuffer one = Wire.plain("a").buffer();
-        final Header[] headers = Collections.nCopies(BatchEntries.HEADER_LIMIT + 1, new RecordHeader("", null)).toArray(Header[]::new);
+        final Header[] headers = Collections.nCopies(BatchEntries.HEADER_LIMIT + 1, new RecordHeader("", null))
+                .toArray(Header[]::new);
         try (Wire wire = broker.connect()) {
             assertEquals(Errors.MESSAGE_TOO_LARGE, wire.produce(1, sealed(bomb)));
-            assertEquals(Errors.MESSAGE_TOO_LARGE, wire.produce(1, compressed("none", Collections.nCopies(65_536, record).toArray(SimpleRecord[]::new))));
-            assertEquals(Errors.CORRUPT_MESSAGE, wire.produce(1, MemoryRecords.readableRecords(Wire.plain("a").buffer().putInt(CRC_OFFSET, 0))));
-            assertEquals(Errors.INVALID_TIMESTAMP, wire.produce(1, compressed("none", new SimpleRecord(Long.MAX_VALUE, new byte[1]))));
+            assertEquals(
+                    Errors.MESSAGE_TOO_LARGE,
+                    wire.produce(
+                            1,
+                            compressed(
+                                    "none", Collections.nCopies(65_536, record).toArray(SimpleRecord[]::new))));
+            assertEquals(
+                    Errors.CORRUPT_MESSAGE,
+                    wire.produce(
+                            1,
+                            MemoryRecords.readableRecords(
+                                    Wire.plain("a").buffer().putInt(CRC_OFFSET, 0))));
+            assertEquals(
+                    Errors.INVALID_TIMESTAMP,
+                    wire.produce(1, compressed("none", new SimpleRecord(Long.MAX_VALUE, new byte[1]))));
             assertEquals(Errors.INVALID_REQUIRED_ACKS, wire.produce(2, Wire.plain("a")));
             for (final MemoryRecords invalid : List.of(
                     MemoryRecords.EMPTY,
                     sealed(Wire.plain("a").buffer().putInt(COUNT_OFFSET, 2)),
-                    MemoryRecords.readableRecords(ByteBuffer.allocate(2 * one.limit()).put(one.duplicate()).put(one).flip()),
+                    MemoryRecords.readableRecords(ByteBuffer.allocate(2 * one.limit())
+                            .put(one.duplicate())
+                            .put(one)
+                            .flip()),
                     MemoryRecords.withRecords(RecordBatch.MAGIC_VALUE_V1, Compression.NONE, record),
                     MemoryRecords.withTransactionalRecords(Compression.NONE, 1, (short) 0, 0, record),
                     compressed("none", new SimpleRecord(0, null, new byte[1], headers)))) {
@@ -108,15 +131,21 @@ final class BadClientTest extends SingleSite {
     @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
     void shouldAcceptAChangedBatchOnlyIfKafkaReadsIt(final String codec) {
         final SplittableRandom random = new SplittableRandom(1);
-        final SimpleRecord record = new SimpleRecord(1, new byte[3], new byte[5], new Header[] {new RecordHeader("h", new byte[2])});
+        final SimpleRecord record =
+                new SimpleRecord(1, new byte[3], new byte[5], new Header[] {new RecordHeader("h", new byte[2])});
         int acceptedCount = 0;
         for (int i = 0; i < 300; i++) {
             final ByteBuffer bytes = compressed(codec, record, record).buffer();
             bytes.put(random.nextInt(CRC_OFFSET + Integer.BYTES, bytes.limit()), (byte) random.nextInt());
             final MemoryRecords changed = sealed(bytes);
             try (MemoryBudget.Lease lease = new MemoryBudget().lease()) {
-                final int count = RecordDecoder.decode(changed, (short) 9, lease).entries().count();
-                assertEquals(count, StreamSupport.stream(changed.records().spliterator(), false).count());
+                final int count = RecordDecoder.decode(changed, (short) 9, lease)
+                        .entries()
+                        .count();
+                assertEquals(
+                        count,
+                        StreamSupport.stream(changed.records().spliterator(), false)
+                                .count());
                 acceptedCount++;
             } catch (final ApiException e) {
                 assertNotEquals(Errors.UNKNOWN_SERVER_ERROR, Errors.forException(e));
@@ -133,7 +162,10 @@ final class BadClientTest extends SingleSite {
                 Wire.encode(Wire.fetchRequest(0, 0).setMinBytes(0), 12),
                 Wire.encode(Wire.offsetRequest(5), 6),
                 Wire.encode(Wire.commitRequest("billing", 1, 0), 8),
-                Wire.encode(new MetadataRequestData().setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName("orders"))), 12));
+                Wire.encode(
+                        new MetadataRequestData()
+                                .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName("orders"))),
+                        12));
         try (Wire good = broker.connect()) {
             for (int i = 0; i < 500; i++) {
                 final byte[] request = requests.get(i % requests.size()).clone();
@@ -155,7 +187,10 @@ final class BadClientTest extends SingleSite {
         for (final byte[] start : List.of(
                 "GET / HTTP/1.1".getBytes(StandardCharsets.US_ASCII),
                 ByteBuffer.allocate(6).putInt(Connection.PRODUCE_LIMIT + 1).array(),
-                ByteBuffer.allocate(6).putInt(Connection.REQUEST_LIMIT + 1).putShort(ApiKeys.METADATA.id).array())) {
+                ByteBuffer.allocate(6)
+                        .putInt(Connection.REQUEST_LIMIT + 1)
+                        .putShort(ApiKeys.METADATA.id)
+                        .array())) {
             try (Wire wire = broker.connect()) {
                 wire.socket.getOutputStream().write(start);
                 assertTrue(wire.isEnded());
@@ -163,7 +198,10 @@ final class BadClientTest extends SingleSite {
         }
         try (Wire wire = broker.connect()) {
             final ProduceRequestData request = Wire.produceRequest(1, null);
-            request.topicData().iterator().next().setPartitionData(Collections.nCopies(100_000, new ProduceRequestData.PartitionProduceData()));
+            request.topicData()
+                    .iterator()
+                    .next()
+                    .setPartitionData(Collections.nCopies(100_000, new ProduceRequestData.PartitionProduceData()));
             wire.send(request, 9);
             assertTrue(wire.isEnded());
             assertTrue(broker.hasLogged("fields"), broker.log::toString);
@@ -180,7 +218,12 @@ final class BadClientTest extends SingleSite {
             for (int i = 0; i < 24; i++) {
                 stalled.add(broker.connect());
                 stalled.getLast().send(Wire.fetchRequest(0, 0), 12); // it never reads the reply
-                stalled.getLast().socket.getOutputStream().write(ByteBuffer.allocate(8).putInt(Connection.PRODUCE_LIMIT).array());
+                stalled.getLast()
+                        .socket
+                        .getOutputStream()
+                        .write(ByteBuffer.allocate(8)
+                                .putInt(Connection.PRODUCE_LIMIT)
+                                .array());
             }
             assertEquals(8L, good.produce(Wire.ALL, Wire.plain("y".repeat(1 << 20))));
             assertEquals(9L, good.produce(Wire.ALL, Wire.plain("short")));

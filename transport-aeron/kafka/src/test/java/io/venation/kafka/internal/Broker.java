@@ -1,6 +1,7 @@
 package io.venation.kafka.internal;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.venation.aeron.FreePort;
 import io.venation.hashing.Kernels;
 import io.venation.journal.FrameJournal;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import org.agrona.CloseHelper;
@@ -30,7 +32,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-import java.util.concurrent.Callable;
 /** Runs an endpoint on one journal, and creates clients for it. */
 final class Broker implements AutoCloseable {
     static final String TOPIC = "orders";
@@ -52,14 +53,21 @@ final class Broker implements AutoCloseable {
 
     /** Creates the stream, and starts. */
     Broker create(final int segmentFrames) throws IOException {
-        FrameJournal.create(directory, Originals.newHeader(segmentFrames), Kernels.select(), SystemEpochClock.INSTANCE, false).close();
+        FrameJournal.create(
+                        directory,
+                        Originals.newHeader(segmentFrames),
+                        Kernels.select(),
+                        SystemEpochClock.INSTANCE,
+                        false)
+                .close();
         return restart();
     }
 
     Broker restart() throws IOException {
         close();
         final InetSocketAddress address = new InetSocketAddress("127.0.0.1", port);
-        endpoint = new KafkaEndpoint(new KafkaOptions(address, address, tls, users, () -> List.of(directory), writing, log::add));
+        endpoint = new KafkaEndpoint(
+                new KafkaOptions(address, address, tls, users, () -> List.of(directory), writing, log::add));
         return this;
     }
 
@@ -97,7 +105,8 @@ final class Broker implements AutoCloseable {
 
     /** Writes as a program without Kafka does. */
     void write(final String... texts) throws IOException {
-        try (LinkMessageWriter writer = LinkMessageWriter.open(directory, new Acknowledgement.Durable(), Retention.ALL)) {
+        try (LinkMessageWriter writer =
+                LinkMessageWriter.open(directory, new Acknowledgement.Durable(), Retention.ALL)) {
             for (final String text : texts) {
                 final byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
                 assertTrue(writer.offer(new UnsafeBuffer(bytes), 0, bytes.length) > 0);
@@ -108,7 +117,9 @@ final class Broker implements AutoCloseable {
     List<String> read() throws IOException {
         final List<String> texts = new ArrayList<>();
         try (LinkMessageReader reader = LinkMessageReader.open(directory)) {
-            reader.poll((buffer, offset, length, _) -> texts.add(buffer.getStringWithoutLengthUtf8(offset, length)), Integer.MAX_VALUE);
+            reader.poll(
+                    (buffer, offset, length, _) -> texts.add(buffer.getStringWithoutLengthUtf8(offset, length)),
+                    Integer.MAX_VALUE);
         }
         return texts;
     }

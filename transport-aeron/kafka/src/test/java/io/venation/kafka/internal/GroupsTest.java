@@ -2,6 +2,7 @@ package io.venation.kafka.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.SharedFile;
 import io.venation.link.LinkConsumer;
@@ -34,7 +35,8 @@ final class GroupsTest extends SingleSite {
     @Test
     void shouldHandThePartitionOverAtTheCommittedOffset() throws Exception {
         broker.write("a", "b", "c");
-        try (KafkaConsumer<String, String> second = broker.consumer("group.id", "billing", "heartbeat.interval.ms", 50)) {
+        try (KafkaConsumer<String, String> second =
+                broker.consumer("group.id", "billing", "heartbeat.interval.ms", 50)) {
             try (KafkaConsumer<String, String> first =
                     broker.consumer("group.id", "billing", "heartbeat.interval.ms", 50, "max.poll.records", 2)) {
                 first.subscribe(List.of(Broker.TOPIC));
@@ -89,8 +91,10 @@ final class GroupsTest extends SingleSite {
     }
 
     private Errors heartbeat(final JoinGroupResponseData member) {
-        final HeartbeatRequestData request =
-                new HeartbeatRequestData().setGroupId("billing").setMemberId(member.memberId()).setGenerationId(member.generationId());
+        final HeartbeatRequestData request = new HeartbeatRequestData()
+                .setGroupId("billing")
+                .setMemberId(member.memberId())
+                .setGenerationId(member.generationId());
         return Errors.forCode(groups.heartbeat(request, client).errorCode());
     }
 
@@ -110,12 +114,16 @@ final class GroupsTest extends SingleSite {
 
     private Errors commit(final JoinGroupResponseData member) {
         return groups.checkCommit(
-                Wire.commitRequest("billing", 0, -1).setMemberId(member.memberId()).setGenerationIdOrMemberEpoch(member.generationId()), client);
+                Wire.commitRequest("billing", 0, -1)
+                        .setMemberId(member.memberId())
+                        .setGenerationIdOrMemberEpoch(member.generationId()),
+                client);
     }
 
     private CompletableFuture<JoinGroupResponseData> joinBeside(final JoinGroupResponseData member) throws Exception {
-        final CompletableFuture<JoinGroupResponseData> answer =
-                CompletableFuture.supplyAsync(() -> groups.join(request("", "sticky"), client), Thread.ofPlatform().daemon()::start);
+        final CompletableFuture<JoinGroupResponseData> answer = CompletableFuture.supplyAsync(
+                () -> groups.join(request("", "sticky"), client),
+                Thread.ofPlatform().daemon()::start);
         Broker.await(() -> heartbeat(member) == Errors.REBALANCE_IN_PROGRESS);
         return answer;
     }
@@ -129,14 +137,18 @@ final class GroupsTest extends SingleSite {
     void shouldRebalanceAndFenceTheFormerGeneration() throws Exception {
         final JoinGroupResponseData first = groups.join(request("", "range", "sticky"), client);
         sync(first);
-        assertEquals(Errors.INCONSISTENT_GROUP_PROTOCOL.code(), groups.join(request("", "other"), client).errorCode());
+        assertEquals(
+                Errors.INCONSISTENT_GROUP_PROTOCOL.code(),
+                groups.join(request("", "other"), client).errorCode());
         assertEquals(Errors.UNKNOWN_MEMBER_ID, groups.checkCommit(Wire.commitRequest("billing", 0, -1), client));
         final CompletableFuture<JoinGroupResponseData> joining = joinBeside(first);
         assertEquals(Errors.NONE, commit(first));
 
         final JoinGroupResponseData leader = groups.join(request(first.memberId(), "range", "sticky"), client);
         final JoinGroupResponseData second = joining.get();
-        assertEquals(List.of(2, 0, "sticky"), List.of(leader.members().size(), second.members().size(), second.protocolName()));
+        assertEquals(
+                List.of(2, 0, "sticky"),
+                List.of(leader.members().size(), second.members().size(), second.protocolName()));
         assertEquals(Errors.ILLEGAL_GENERATION, commit(first));
         assertEquals(Errors.REBALANCE_IN_PROGRESS, commit(leader));
         sync(leader);
@@ -162,23 +174,36 @@ final class GroupsTest extends SingleSite {
     @Test
     void shouldReplaceAStaticMemberAtOnce() {
         final JoinGroupResponseData former = groups.join(request("", "range").setGroupInstanceId("host-1"), client);
-        assertEquals(1, groups.join(request("", "range").setGroupInstanceId("host-1"), client).members().size());
+        assertEquals(
+                1,
+                groups.join(request("", "range").setGroupInstanceId("host-1"), client)
+                        .members()
+                        .size());
         assertEquals(
                 Errors.FENCED_INSTANCE_ID.code(),
-                groups.join(request(former.memberId(), "range").setGroupInstanceId("host-1"), client).errorCode());
+                groups.join(request(former.memberId(), "range").setGroupInstanceId("host-1"), client)
+                        .errorCode());
     }
 
     @Test
     void shouldLimitMembersAndDropThoseWithoutAConnection() {
-        final List<Client> clients = Stream.generate(() -> new Client(null)).limit(Groups.MEMBER_LIMIT / Groups.CONNECTION_MEMBER_LIMIT).toList();
+        final List<Client> clients = Stream.generate(() -> new Client(null))
+                .limit(Groups.MEMBER_LIMIT / Groups.CONNECTION_MEMBER_LIMIT)
+                .toList();
         for (int i = 0; i < Groups.MEMBER_LIMIT; i++) {
             final Client owner = clients.get(i / Groups.CONNECTION_MEMBER_LIMIT);
-            assertEquals(0, groups.join(request("", "range").setGroupId("g" + i), owner).errorCode());
+            assertEquals(
+                    0,
+                    groups.join(request("", "range").setGroupId("g" + i), owner).errorCode());
             if (i == Groups.CONNECTION_MEMBER_LIMIT - 1) {
-                assertEquals(Errors.GROUP_MAX_SIZE_REACHED.code(), groups.join(request("", "range"), owner).errorCode());
+                assertEquals(
+                        Errors.GROUP_MAX_SIZE_REACHED.code(),
+                        groups.join(request("", "range"), owner).errorCode());
             }
         }
-        assertEquals(Errors.GROUP_MAX_SIZE_REACHED.code(), groups.join(request("", "range"), client).errorCode());
+        assertEquals(
+                Errors.GROUP_MAX_SIZE_REACHED.code(),
+                groups.join(request("", "range"), client).errorCode());
         clients.getFirst().onGone();
         assertEquals(0, groups.join(request("", "range"), client).errorCode());
     }

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -30,7 +32,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import java.security.KeyPairGenerator;
 /** Tests TLS, the login and the permissions. */
 final class LoginTest extends SingleSite {
     private final Map<String, KafkaOptions.User> users = new ConcurrentHashMap<>(Map.of(
@@ -47,13 +48,17 @@ final class LoginTest extends SingleSite {
     private Path pem(final String name, final String label, final byte[] content) throws IOException {
         return Files.writeString(
                 folder.resolve(name),
-                "-----BEGIN " + label + "-----\r\n" + Base64.getMimeEncoder().encodeToString(content) + "\r\n-----END " + label + "-----\r\n");
+                "-----BEGIN " + label + "-----\r\n" + Base64.getMimeEncoder().encodeToString(content) + "\r\n-----END "
+                        + label + "-----\r\n");
     }
 
     private Path certificate() throws Exception {
         final Path store = folder.resolve("store");
-        final List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
-        command.addAll(List.of("-genkeypair -alias a -keyalg EC -dname CN=test -ext san=ip:127.0.0.1 -storepass secret -keystore".split(" ")));
+        final List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
+        command.addAll(List.of(
+                "-genkeypair -alias a -keyalg EC -dname CN=test -ext san=ip:127.0.0.1 -storepass secret -keystore"
+                        .split(" ")));
         command.add(store.toString());
         assertEquals(0, new ProcessBuilder(command).start().waitFor());
         final KeyStore keys = KeyStore.getInstance(store.toFile(), "secret".toCharArray());
@@ -67,13 +72,20 @@ final class LoginTest extends SingleSite {
             "ssl.truststore.type", "PEM",
             "ssl.truststore.location", certificate.toString(),
             "sasl.mechanism", "PLAIN",
-            "sasl.jaas.config", "org.apache.kafka.common.security.plain.PlainLoginModule required username='" + name + "' password='" + password + "';"
+            "sasl.jaas.config",
+                    "org.apache.kafka.common.security.plain.PlainLoginModule required username='" + name
+                            + "' password='" + password + "';"
         };
     }
 
     private Class<?> failureOfSend(final Object... settings) {
         try (KafkaProducer<String, String> producer = broker.producer(settings)) {
-            return assertThrows(ExecutionException.class, () -> producer.send(new ProducerRecord<>(Broker.TOPIC, "no")).get()).getCause().getClass();
+            return assertThrows(
+                            ExecutionException.class,
+                            () -> producer.send(new ProducerRecord<>(Broker.TOPIC, "no"))
+                                    .get())
+                    .getCause()
+                    .getClass();
         }
     }
 
@@ -96,9 +108,19 @@ final class LoginTest extends SingleSite {
         assertEquals(List.of("tea"), broker.read());
         assertFalse(broker.hasLogged("secret"));
 
-        final Path foreign = pem("foreign.pem", "PRIVATE KEY", KeyPairGenerator.getInstance("EC").generateKeyPair().getPrivate().getEncoded());
-        assertTrue(assertThrows(IOException.class, () -> PemFiles.serverContext(certificate, foreign)).getMessage().contains("is not the key"));
-        assertTrue(assertThrows(IOException.class, () -> PemFiles.serverContext(certificate, certificate)).getMessage().contains("openssl pkey"));
+        final Path foreign = pem(
+                "foreign.pem",
+                "PRIVATE KEY",
+                KeyPairGenerator.getInstance("EC")
+                        .generateKeyPair()
+                        .getPrivate()
+                        .getEncoded());
+        assertTrue(assertThrows(IOException.class, () -> PemFiles.serverContext(certificate, foreign))
+                .getMessage()
+                .contains("is not the key"));
+        assertTrue(assertThrows(IOException.class, () -> PemFiles.serverContext(certificate, certificate))
+                .getMessage()
+                .contains("openssl pkey"));
     }
 
     /** Uses version 0 of the handshake, whose token has no header. */
@@ -129,12 +151,21 @@ final class LoginTest extends SingleSite {
             assertEquals(Errors.NONE, billing.commit(Wire.commitRequest("billing", 0, -1)));
             assertEquals(Errors.TOPIC_AUTHORIZATION_FAILED, other.commit(Wire.commitRequest("billing", 9, -1)));
             assertEquals(Errors.TOPIC_AUTHORIZATION_FAILED, other.committed("billing"));
-            assertEquals(0, ((MetadataResponseData) other.call(new MetadataRequestData().setTopics(null), 12)).topics().size());
+            assertEquals(
+                    0,
+                    ((MetadataResponseData) other.call(new MetadataRequestData().setTopics(null), 12))
+                            .topics()
+                            .size());
 
-            final JoinGroupRequestData join = new JoinGroupRequestData().setGroupId("billing").setProtocolType("consumer").setSessionTimeoutMs(600_000);
+            final JoinGroupRequestData join = new JoinGroupRequestData()
+                    .setGroupId("billing")
+                    .setProtocolType("consumer")
+                    .setSessionTimeoutMs(600_000);
             join.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("range"));
             assertEquals(0, ((JoinGroupResponseData) billing.call(join, 5)).errorCode());
-            assertEquals(Errors.GROUP_AUTHORIZATION_FAILED.code(), ((JoinGroupResponseData) other.call(join, 5)).errorCode());
+            assertEquals(
+                    Errors.GROUP_AUTHORIZATION_FAILED.code(),
+                    ((JoinGroupResponseData) other.call(join, 5)).errorCode());
 
             assertEquals(List.of(), billing.fetch(0, 0));
             users.put("billing", new KafkaOptions.User("billing", "changed", Set.of("read:*")));

@@ -3,11 +3,15 @@ package io.venation.kafka.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.venation.journal.FrameJournal;
 import io.venation.journal.internal.FrameLocation;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
@@ -15,9 +19,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
-import java.nio.channels.FileChannel;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.StandardCopyOption;
 /** Repeats and reorders the batches of idempotent producers. {@code sim link} adds kills, failovers and damage. */
 final class ProducersTest extends SingleSite {
     @Test
@@ -35,7 +36,8 @@ final class ProducersTest extends SingleSite {
             assertEquals(2L, wire.produce(Wire.ALL, Wire.batch(7, 0, 2, "a", "b")));
             assertEquals(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, wire.produce(Wire.ALL, Wire.batch(7, 0, 13, "gap")));
             assertEquals(Errors.UNKNOWN_PRODUCER_ID, wire.produce(Wire.ALL, Wire.batch(8, 0, 1, "second")));
-            assertEquals(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, wire.produce(Wire.ALL, Wire.batch(7, 1, 12, "new epoch")));
+            assertEquals(
+                    Errors.OUT_OF_ORDER_SEQUENCE_NUMBER, wire.produce(Wire.ALL, Wire.batch(7, 1, 12, "new epoch")));
             assertEquals(12L, wire.produce(Wire.ALL, Wire.batch(7, 1, 0, "new epoch")));
             assertEquals(Errors.INVALID_PRODUCER_EPOCH, wire.produce(Wire.ALL, Wire.batch(7, 0, 12, "old epoch")));
             assertEquals(13, wire.watermark());
@@ -62,7 +64,10 @@ final class ProducersTest extends SingleSite {
     @Test
     void shouldKeepNoPartOfATornBatch() throws Exception {
         final SplittableRandom random = new SplittableRandom(1);
-        final String[] values = Stream.generate(() -> random.longs(500).boxed().toList().toString()).limit(8).toArray(String[]::new);
+        final String[] values = Stream.generate(
+                        () -> random.longs(500).boxed().toList().toString())
+                .limit(8)
+                .toArray(String[]::new);
         final Path copy = Files.createDirectories(folder.resolve("killed").resolve(Broker.TOPIC));
         try (Wire wire = broker.connect()) {
             wire.produce(Wire.ALL, Wire.batch(7, 0, 0, "first"));
@@ -71,7 +76,8 @@ final class ProducersTest extends SingleSite {
         }
         copyFiles(copy, name -> name.startsWith("frames-"));
         final FrameLocation location = FrameLocation.of(broker.directory, 4);
-        try (FileChannel file = FileChannel.open(copy.resolve(location.file().getFileName()), StandardOpenOption.WRITE)) {
+        try (FileChannel file =
+                FileChannel.open(copy.resolve(location.file().getFileName()), StandardOpenOption.WRITE)) {
             file.truncate(location.payloadOffset());
         }
         try (Broker killed = new Broker(copy.getParent()).restart();
@@ -84,7 +90,9 @@ final class ProducersTest extends SingleSite {
 
     private void copyFiles(final Path target, final Predicate<String> isWanted) throws IOException {
         try (Stream<Path> files = Files.list(broker.directory)) {
-            for (final Path file : files.filter(path -> isWanted.test(path.getFileName().toString())).toList()) {
+            for (final Path file : files.filter(
+                            path -> isWanted.test(path.getFileName().toString()))
+                    .toList()) {
                 Files.copy(file, target.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
             }
         }
@@ -107,7 +115,8 @@ final class ProducersTest extends SingleSite {
 
     @Test
     void shouldNotLetNewProducersDisplaceActiveOnes() throws Exception {
-        try (Broker large = new Broker(Files.createDirectory(folder.resolve("large"))).create(FrameJournal.SEGMENT_FRAMES);
+        try (Broker large =
+                        new Broker(Files.createDirectory(folder.resolve("large"))).create(FrameJournal.SEGMENT_FRAMES);
                 Wire wire = large.connect()) {
             for (int id = 0; id < 4_096; id++) {
                 wire.send(Wire.encode(Wire.produceRequest(0, Wire.batch(id, 0, 0, "x")), 9));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.venation.hashing.Kernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.Retention;
@@ -29,6 +30,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -42,7 +44,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.apache.kafka.common.compress.Compression;
 /** Writes and reads records with the Java client, and with the link's own classes. */
 final class RecordsTest extends SingleSite {
     private static ByteBuffer bytes(final String text) {
@@ -52,7 +53,8 @@ final class RecordsTest extends SingleSite {
     @ParameterizedTest
     @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
     void shouldKeepEachPartOfARecord(final String codec) throws Exception {
-        final List<Header> headers = List.of(new RecordHeader("größe", new byte[] {1}), new RecordHeader("größe", null));
+        final List<Header> headers =
+                List.of(new RecordHeader("größe", new byte[] {1}), new RecordHeader("größe", null));
         final List<ProducerRecord<String, String>> sent = List.of(
                 new ProducerRecord<>(Broker.TOPIC, 0, 7L, "key", "tea", headers),
                 new ProducerRecord<>(Broker.TOPIC, 0, 3L, "", null, List.of()),
@@ -60,7 +62,8 @@ final class RecordsTest extends SingleSite {
                 new ProducerRecord<>(Broker.TOPIC, 0, 9L, null, "long".repeat(200_000)));
         try (KafkaProducer<String, String> producer = broker.producer("compression.type", codec);
                 KafkaConsumer<String, String> consumer = broker.consumer("max.partition.fetch.bytes", 200)) {
-            final List<Future<RecordMetadata>> answers = sent.stream().map(producer::send).toList();
+            final List<Future<RecordMetadata>> answers =
+                    sent.stream().map(producer::send).toList();
             consumer.assign(List.of(Broker.PARTITION));
             for (final ConsumerRecord<String, String> got : Broker.poll(consumer, sent.size())) {
                 assertEquals(got.offset(), answers.get((int) got.offset()).get().offset());
@@ -78,7 +81,9 @@ final class RecordsTest extends SingleSite {
                         new MessageAttributes(
                                 7,
                                 bytes("key"),
-                                List.of(new MessageAttributes.Header("größe", bytes("\1")), new MessageAttributes.Header("größe", null)),
+                                List.of(
+                                        new MessageAttributes.Header("größe", bytes("\1")),
+                                        new MessageAttributes.Header("größe", null)),
                                 false),
                         new MessageAttributes(3, bytes(""), List.of(), true),
                         new MessageAttributes(0, null, List.of(), false)),
@@ -108,7 +113,8 @@ final class RecordsTest extends SingleSite {
     @Test
     void shouldRefuseRecordsWhileAnotherWriterHasTheJournal() throws Exception {
         try (Wire wire = broker.connect()) {
-            try (LinkMessageWriter _ = LinkMessageWriter.open(broker.directory, new Acknowledgement.Durable(), Retention.ALL)) {
+            try (LinkMessageWriter _ =
+                    LinkMessageWriter.open(broker.directory, new Acknowledgement.Durable(), Retention.ALL)) {
                 assertEquals(Errors.KAFKA_STORAGE_ERROR, wire.produce(1, Wire.plain("early")));
             }
             Broker.await(() -> wire.produce(1, Wire.plain("late")).equals(0L));
@@ -133,8 +139,12 @@ final class RecordsTest extends SingleSite {
             }
         }
         try (Wire wire = broker.connect()) {
-            for (final long time : LongStream.rangeClosed(0, Collections.max(times) + 1).toArray()) {
-                final int first = IntStream.range(0, times.size()).filter(i -> times.get(i) >= time).findFirst().orElse(-1);
+            for (final long time :
+                    LongStream.rangeClosed(0, Collections.max(times) + 1).toArray()) {
+                final int first = IntStream.range(0, times.size())
+                        .filter(i -> times.get(i) >= time)
+                        .findFirst()
+                        .orElse(-1);
                 assertEquals(first, wire.offset(time), "at " + time);
             }
         }
@@ -189,11 +199,17 @@ final class RecordsTest extends SingleSite {
             assertThrows(TransactionalIdAuthorizationException.class, producer::initTransactions);
             assertInstanceOf(
                     UnsupportedVersionException.class,
-                    assertThrows(ExecutionException.class, admin.deleteTopics(List.of(Broker.TOPIC)).all()::get).getCause());
+                    assertThrows(
+                                    ExecutionException.class,
+                                    admin.deleteTopics(List.of(Broker.TOPIC)).all()::get)
+                            .getCause());
             assertEquals(Set.of(Broker.TOPIC), admin.listTopics().names().get());
             assertInstanceOf(
                     UnknownTopicOrPartitionException.class,
-                    assertThrows(ExecutionException.class, admin.describeTopics(List.of("../orders")).allTopicNames()::get).getCause());
+                    assertThrows(
+                                    ExecutionException.class,
+                                    admin.describeTopics(List.of("../orders")).allTopicNames()::get)
+                            .getCause());
         }
     }
 }

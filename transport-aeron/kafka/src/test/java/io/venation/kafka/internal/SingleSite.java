@@ -5,13 +5,12 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.journal.internal.FrameLocation;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.io.RandomAccessFile;
 
 /** Gives each test an endpoint with a new stream, whose segments are short. */
 @Timeout(120)

@@ -3,6 +3,7 @@ package io.venation.kafka.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.venation.MemoryFolder;
 import io.venation.SmallProfile;
 import io.venation.aeron.FreePort;
@@ -55,13 +56,17 @@ final class SitesTest {
         LinkEnd link;
 
         void connect() throws IOException {
-            final LinkSite.Options options = LinkSite.Options.of(broker.directory).rewinding();
+            final LinkSite.Options options =
+                    LinkSite.Options.of(broker.directory).rewinding();
             plane = LatticePlane.launch();
             link = LinkEnd.site(
                     plane,
                     keys,
                     address,
-                    sites.stream().filter(other -> !other.equals(this)).map(other -> other.name).toList(),
+                    sites.stream()
+                            .filter(other -> !other.equals(this))
+                            .map(other -> other.name)
+                            .toList(),
                     equals(sites.getFirst()) ? options.creating() : options);
         }
 
@@ -73,7 +78,8 @@ final class SitesTest {
 
         List<String> warnings() throws IOException {
             try (JournalControl control = JournalControl.open(broker.directory)) {
-                return StreamStatus.of(broker.directory, control, System.currentTimeMillis()).warnings();
+                return StreamStatus.of(broker.directory, control, System.currentTimeMillis())
+                        .warnings();
             }
         }
 
@@ -98,7 +104,8 @@ final class SitesTest {
 
         void awaitPeers(final int count) throws Exception {
             try (JournalControl control = JournalControl.open(broker.directory)) {
-                Broker.await(() -> control.peers().stream().filter(PeerStatus::isStreaming).count() == count);
+                Broker.await(() ->
+                        control.peers().stream().filter(PeerStatus::isStreaming).count() == count);
             }
         }
     }
@@ -138,7 +145,8 @@ final class SitesTest {
                 Wire refused = b.broker.connect()) {
             final MetadataRequestData all = new MetadataRequestData().setTopics(null);
             assertEquals(
-                    ((MetadataResponseData) atA.call(all, 12)).topics(), ((MetadataResponseData) atB.call(all, 12)).topics());
+                    ((MetadataResponseData) atA.call(all, 12)).topics(),
+                    ((MetadataResponseData) atB.call(all, 12)).topics());
             assertEquals(Errors.NOT_LEADER_OR_FOLLOWER, refused.produce(1, Wire.plain("no")));
             assertTrue(refused.isEnded());
             assertEquals(List.of(), atB.fetch(9, 0), "a copy can lag");
@@ -154,7 +162,9 @@ final class SitesTest {
             consumer.assign(List.of(Broker.PARTITION));
             assertEquals(
                     List.of(0, 1),
-                    Broker.poll(consumer, 2).stream().map(record -> record.leaderEpoch().orElseThrow()).toList());
+                    Broker.poll(consumer, 2).stream()
+                            .map(record -> record.leaderEpoch().orElseThrow())
+                            .toList());
         }
     }
 
@@ -188,7 +198,8 @@ final class SitesTest {
     }
 
     private static void continueAlone(final Site site) throws Exception {
-        try (Promotion promotion = new Promotion(site.broker.directory, true, Kernels.select(), SystemEpochClock.INSTANCE)) {
+        try (Promotion promotion =
+                new Promotion(site.broker.directory, true, Kernels.select(), SystemEpochClock.INSTANCE)) {
             Broker.await(() -> promotion.poll() != null);
             promotion.continueAlone();
         }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -31,9 +32,8 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
-
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.utils.Utils;
+
 /** Sends single requests, also those that no client would send. */
 final class Wire implements AutoCloseable {
     static final int ALL = -1;
@@ -52,7 +52,11 @@ final class Wire implements AutoCloseable {
     }
 
     void send(final byte[] request) throws IOException {
-        socket.getOutputStream().write(ByteBuffer.allocate(4 + request.length).putInt(request.length).put(request).array());
+        socket.getOutputStream()
+                .write(ByteBuffer.allocate(4 + request.length)
+                        .putInt(request.length)
+                        .put(request)
+                        .array());
     }
 
     void send(final ApiMessage request, final int version) throws IOException {
@@ -89,7 +93,9 @@ final class Wire implements AutoCloseable {
                 producerId,
                 (short) epoch,
                 sequence,
-                Stream.of(values).map(value -> new SimpleRecord(value.getBytes(StandardCharsets.UTF_8))).toArray(SimpleRecord[]::new));
+                Stream.of(values)
+                        .map(value -> new SimpleRecord(value.getBytes(StandardCharsets.UTF_8)))
+                        .toArray(SimpleRecord[]::new));
     }
 
     static MemoryRecords plain(final String... values) {
@@ -97,7 +103,8 @@ final class Wire implements AutoCloseable {
     }
 
     static ProduceRequestData produceRequest(final int acks, final MemoryRecords records) {
-        final ProduceRequestData request = new ProduceRequestData().setAcks((short) acks).setTimeoutMs(60_000);
+        final ProduceRequestData request =
+                new ProduceRequestData().setAcks((short) acks).setTimeoutMs(60_000);
         request.topicData()
                 .add(new ProduceRequestData.TopicProduceData()
                         .setName(Broker.TOPIC)
@@ -112,8 +119,12 @@ final class Wire implements AutoCloseable {
     }
 
     Object produced() throws IOException {
-        final ProduceResponseData.PartitionProduceResponse answer =
-                ((ProduceResponseData) receive()).responses().iterator().next().partitionResponses().getFirst();
+        final ProduceResponseData.PartitionProduceResponse answer = ((ProduceResponseData) receive())
+                .responses()
+                .iterator()
+                .next()
+                .partitionResponses()
+                .getFirst();
         return answer.errorCode() == 0 ? answer.baseOffset() : Errors.forCode(answer.errorCode());
     }
 
@@ -123,7 +134,9 @@ final class Wire implements AutoCloseable {
                 .setMinBytes(1)
                 .setTopics(List.of(new FetchRequestData.FetchTopic()
                         .setTopic(Broker.TOPIC)
-                        .setPartitions(List.of(new FetchRequestData.FetchPartition().setFetchOffset(offset).setPartitionMaxBytes(8 << 20)))));
+                        .setPartitions(List.of(new FetchRequestData.FetchPartition()
+                                .setFetchOffset(offset)
+                                .setPartitionMaxBytes(8 << 20)))));
     }
 
     /** Returns the values, or the error. */
@@ -133,7 +146,11 @@ final class Wire implements AutoCloseable {
     }
 
     Object fetched() throws IOException {
-        final FetchResponseData.PartitionData answer = ((FetchResponseData) receive()).responses().getFirst().partitions().getFirst();
+        final FetchResponseData.PartitionData answer = ((FetchResponseData) receive())
+                .responses()
+                .getFirst()
+                .partitions()
+                .getFirst();
         final List<String> values = new ArrayList<>();
         FetchResponse.recordsOrFail(answer).records().forEach(record -> values.add(Utils.utf8(record.value())));
         return answer.errorCode() == 0 ? values : Errors.forCode(answer.errorCode());
@@ -143,11 +160,17 @@ final class Wire implements AutoCloseable {
         return new ListOffsetsRequestData()
                 .setTopics(List.of(new ListOffsetsRequestData.ListOffsetsTopic()
                         .setName(Broker.TOPIC)
-                        .setPartitions(List.of(new ListOffsetsRequestData.ListOffsetsPartition().setTimestamp(timestampMs)))));
+                        .setPartitions(
+                                List.of(new ListOffsetsRequestData.ListOffsetsPartition().setTimestamp(timestampMs)))));
     }
 
     long offset(final long timestampMs) throws IOException {
-        return ((ListOffsetsResponseData) call(offsetRequest(timestampMs), 6)).topics().getFirst().partitions().getFirst().offset();
+        return ((ListOffsetsResponseData) call(offsetRequest(timestampMs), 6))
+                .topics()
+                .getFirst()
+                .partitions()
+                .getFirst()
+                .offset();
     }
 
     long watermark() throws IOException {
@@ -165,7 +188,12 @@ final class Wire implements AutoCloseable {
     }
 
     Errors commit(final OffsetCommitRequestData request) throws IOException {
-        return Errors.forCode(((OffsetCommitResponseData) call(request, 8)).topics().getFirst().partitions().getFirst().errorCode());
+        return Errors.forCode(((OffsetCommitResponseData) call(request, 8))
+                .topics()
+                .getFirst()
+                .partitions()
+                .getFirst()
+                .errorCode());
     }
 
     /** Returns the offset of a group, or the error. */
@@ -173,9 +201,12 @@ final class Wire implements AutoCloseable {
         final OffsetFetchResponseData response = (OffsetFetchResponseData) call(
                 new OffsetFetchRequestData()
                         .setGroupId(group)
-                        .setTopics(List.of(new OffsetFetchRequestData.OffsetFetchRequestTopic().setName(Broker.TOPIC).setPartitionIndexes(List.of(0)))),
+                        .setTopics(List.of(new OffsetFetchRequestData.OffsetFetchRequestTopic()
+                                .setName(Broker.TOPIC)
+                                .setPartitionIndexes(List.of(0)))),
                 7);
-        final OffsetFetchResponseData.OffsetFetchResponsePartition answer = response.topics().getFirst().partitions().getFirst();
+        final OffsetFetchResponseData.OffsetFetchResponsePartition answer =
+                response.topics().getFirst().partitions().getFirst();
         return answer.errorCode() == 0 ? answer.committedOffset() : Errors.forCode(answer.errorCode());
     }
 
