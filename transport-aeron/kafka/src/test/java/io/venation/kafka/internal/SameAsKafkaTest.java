@@ -147,20 +147,23 @@ final class SameAsKafkaTest extends SingleSite {
         }
     }
 
+    /** Reads up to the high watermark, because a reply can end at any record. */
     private static Object fetch(final Wire wire, final long offset) throws IOException {
-        final FetchResponseData.PartitionData answer = ((FetchResponseData) wire.call(Wire.fetchRequest(offset, 0), 12))
-                .responses()
-                .getFirst()
-                .partitions()
-                .getFirst();
-        final List<Object> seen =
-                new ArrayList<>(List.of(answer.highWatermark(), answer.lastStableOffset(), answer.logStartOffset()));
-        FetchResponse.recordsOrFail(answer).records().forEach(record -> {
-            if (record.offset() >= offset) { // Kafka returns whole batches
-                seen.add(List.of(record.offset(), new SimpleRecord(record)));
+        final List<Object> seen = new ArrayList<>();
+        FetchResponseData.PartitionData answer;
+        do {
+            answer = ((FetchResponseData) wire.call(Wire.fetchRequest(offset + seen.size(), 0), 12))
+                    .responses().getFirst().partitions().getFirst();
+            if (answer.errorCode() != 0) {
+                return Errors.forCode(answer.errorCode());
             }
-        });
-        return answer.errorCode() == 0 ? seen : Errors.forCode(answer.errorCode());
+            FetchResponse.recordsOrFail(answer).records().forEach(record -> {
+                if (record.offset() >= offset) { // Kafka returns whole batches
+                    seen.add(List.of(record.offset(), new SimpleRecord(record)));
+                }
+            });
+        } while (offset + seen.size() < answer.highWatermark());
+        return List.of(answer.highWatermark(), answer.lastStableOffset(), answer.logStartOffset(), seen);
     }
 
     private byte[] bytes(final int limit) {

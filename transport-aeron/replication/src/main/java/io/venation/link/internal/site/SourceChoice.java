@@ -35,6 +35,7 @@ final class SourceChoice {
         final Comparator<Site.Link> rank = Comparator.<Site.Link, Boolean>comparing(link -> state != null
                         || mayPromote(link)
                         || journalOf(link).lineage().last().number() == 0)
+                .thenComparing(this::beatsOwnOriginal)
                 .thenComparingLong(link -> journalOf(link).lineage().last().number())
                 .thenComparing(link -> journalOf(link).isOriginal())
                 .thenComparing(link -> state != null
@@ -51,6 +52,19 @@ final class SourceChoice {
                         .filter(link -> link.sink().lacksReports() && (state == null || state.isCopy))
                         .findFirst())
                 .orElse(null);
+    }
+
+    /** A rival is a candidate beside this copy's own original only if that one yields. The rival's epoch can have a lower number. */
+    private boolean beatsOwnOriginal(final Site.Link link) {
+        return state != null
+                && state.isCopy
+                && state.fence == null
+                && state.lineage.relationOf(journalOf(link).lineage()) == Lineage.Relation.CONFLICT
+                && stream.site.links.stream()
+                        .map(this::journalOf)
+                        .anyMatch(peer -> peer != null
+                                && peer.isOriginal()
+                                && state.lineage.relationOf(peer.lineage()) == Lineage.Relation.SAME);
     }
 
     private Report.Journal journalOf(final Site.Link link) {

@@ -3,6 +3,7 @@ package io.venation.link.internal.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.Lineage;
 import io.venation.link.internal.read.MessageSearch;
 import java.lang.classfile.CodeBuilder;
@@ -53,7 +54,7 @@ final class LinkSimulationTest {
 
     /** Each of these seeds has found a fault. A change of the simulator's random choices turns them into ordinary runs. */
     @ParameterizedTest
-    @ValueSource(longs = {3_037, 4_610, 6_755, 6_954, 7_183, 7_900, 9_520, 11_269, 11_272, 13_439, 16_635})
+    @ValueSource(longs = {3_037, 4_610, 6_755, 6_954, 7_183, 7_900, 9_520, 11_269, 11_272, 11_879, 13_439, 16_635})
     void shouldKeepGuaranteesInRareRuns(final long seed) {
         assertNull(run(seed).failure());
     }
@@ -114,5 +115,17 @@ final class LinkSimulationTest {
     void shouldFindAcknowledgementsIntoDeletedSegment() throws ReflectiveOperationException {
         new PlantedBug("io.venation.journal.Segment", "requireInPlace(", CodeBuilder::return_)
                 .assertFound(93, "is acknowledged");
+    }
+
+    @Test
+    void shouldFindWriterThatLosesIdleProducers() throws ReflectiveOperationException {
+        new PlantedBug("io.venation.link.internal.batch.Producers", "repeatIn(", code -> code.return_())
+                .assertFound(4, "gets the answer");
+    }
+
+    @Test
+    void shouldFindCopyThatIgnoresTheThirdSite() throws ReflectiveOperationException {
+        new PlantedBug(Watermark.class.getName(), "toAnnounce(", code -> code.loadConstant(Watermark.ALL).lreturn())
+                .assertFound(18, "is below the watermark");
     }
 }
