@@ -115,6 +115,7 @@ final class KafkaLog extends MessageLog {
                 .toArray(String[]::new);
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the action ends the process
     public static void main(final String[] args) throws IOException, InterruptedException, ExecutionException {
         final Lines lines = args.length > 5 ? Lines.of(args[5]) : null;
         try (KafkaLog log =

@@ -35,6 +35,11 @@ final class Connection {
     private static final int LOGIN_REQUEST_LIMIT = 4 << 10;
     private static final int OVERLAP_LIMIT = 256;
     private static final int CHUNK_LENGTH = 64 << 10;
+    /** The first bytes of a handshake of TLS. */
+    private static final int TLS_START = 0x1603;
+    /** The lowest length whose first byte is printable. */
+    private static final int TEXT_START = ' ' << 24;
+
     private static final long POLL_MS = 100;
     private static final long LOGIN_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long TRANSFER_NS = TimeUnit.SECONDS.toNanos(60);
@@ -106,7 +111,7 @@ final class Connection {
         try {
             task.run();
         } catch (final SSLException e) {
-            if (!isEstablished && !socket.isClosed() && !(e.getCause() instanceof IOException)) {
+            if (!isEstablished && !client.isGone() && !(e.getCause() instanceof IOException)) {
                 report("its TLS handshake has failed: " + e.getMessage());
             }
             close();
@@ -152,11 +157,7 @@ final class Connection {
             in.reset();
         }
         if (length <= 0 || length > limit) {
-            throw new InvalidRequestException(
-                    length >>> Short.SIZE == 0x1603
-                            ? "it uses TLS, but this site has no --kafka-cert"
-                            : "a request has " + Integer.toUnsignedString(length) + " bytes, and the limit is "
-                                    + limit);
+            throw new InvalidRequestException(describe(length, limit));
         }
         final ByteBuffer bytes = lease.read(in, length, length);
         if (bytes.remaining() < length) {
@@ -164,6 +165,15 @@ final class Connection {
         }
         readDeadlineNs = System.nanoTime() + NEVER_NS;
         return bytes;
+    }
+
+    private static String describe(final int length, final int limit) {
+        if (length >>> Short.SIZE == TLS_START) {
+            return "it uses TLS, but this site has no --kafka-cert";
+        }
+        return length <= 0 || length >= TEXT_START
+                ? "it does not speak Kafka's protocol"
+                : "a request has " + length + " bytes, and the limit is " + limit;
     }
 
     private void onRequest(final ByteBuffer bytes, final MemoryBudget.Lease lease)
@@ -223,7 +233,7 @@ final class Connection {
         writeDeadlineNs = System.nanoTime() + TRANSFER_NS;
         out.write(ByteBuffer.allocate(Integer.BYTES).putInt(bytes.remaining()).array());
         for (int offset = 0; offset < bytes.remaining(); offset += CHUNK_LENGTH) {
-            out.write(bytes.array(), offset, Math.min(CHUNK_LENGTH, bytes.remaining() - offset));
+            out.write(bytes.array(), bytes.arrayOffset() + offset, Math.min(CHUNK_LENGTH, bytes.remaining() - offset));
             writeDeadlineNs = System.nanoTime() + TRANSFER_NS;
         }
         out.flush();

@@ -224,6 +224,11 @@ final class Groups {
         notifyAll();
     }
 
+    synchronized void clear() {
+        groups.values().forEach(group -> group.members.clear());
+        onRemoval();
+    }
+
     /** Removes the members whose time is over. */
     synchronized void checkTime() {
         boolean hasRemoved = false;

@@ -120,6 +120,7 @@ public final class KafkaEndpoint implements AutoCloseable {
     }
 
     private void closeConnections() {
+        groups.clear(); // the members move to another site, and would hold up their groups after a return
         connections.forEach(Connection::close);
     }
 

@@ -2,7 +2,6 @@ package io.venation.kafka.internal;
 
 import java.io.EOFException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -12,6 +11,7 @@ import org.apache.kafka.common.message.SaslAuthenticateResponseData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
 
 /** Takes the steps of SASL with the mechanism PLAIN. One thread: the one that reads a connection. */
 final class Login {
@@ -60,7 +60,7 @@ final class Login {
 
     /** Throws if the login fails, because this version has no reply for that. */
     void onBareToken(final ByteBuffer token) throws EOFException {
-        if (!check(Arrays.copyOf(token.array(), token.remaining()))) {
+        if (!check(Utils.toArray(token))) {
             throw new EOFException(FAILURE);
         }
     }

@@ -65,10 +65,19 @@ final class MemoryBudget {
             return ByteBuffer.wrap(buffer, 0, filled);
         }
 
+        int length() {
+            return length;
+        }
+
+        /** Gives back all but an earlier {@link #length}. */
+        void shrinkTo(final int earlierLength) {
+            bytes.release(charge(length) - charge(earlierLength));
+            length = earlierLength;
+        }
+
         @Override
         public void close() {
-            bytes.release(charge(length));
-            length = 0;
+            shrinkTo(0);
         }
     }
 }

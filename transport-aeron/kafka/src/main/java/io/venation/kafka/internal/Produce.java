@@ -53,6 +53,7 @@ final class Produce {
                 System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.clamp(request.timeoutMs(), 0, TIMEOUT_LIMIT_MS));
         final ProduceResponseData response = new ProduceResponseData();
         final List<Appended> appended = new ArrayList<>();
+        final int requestLength = memory.length();
         boolean isLast = false;
         for (final ProduceRequestData.TopicProduceData data : request.topicData()) {
             final List<PartitionProduceResponse> answers = new ArrayList<>();
@@ -63,6 +64,7 @@ final class Produce {
             for (final ProduceRequestData.PartitionProduceData partition : data.partitionData()) {
                 final PartitionProduceResponse answer = new PartitionProduceResponse().setIndex(partition.index());
                 answers.add(answer);
+                memory.shrinkTo(requestLength); // the writer has copied the previous batch
                 try {
                     requireOptions(request);
                     final Topic topic = topics.find(data.name(), partition.index(), client.mayWrite(data.name()));

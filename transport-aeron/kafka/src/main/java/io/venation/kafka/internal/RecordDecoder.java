@@ -44,7 +44,7 @@ final class RecordDecoder {
     private RecordDecoder(final ByteBuffer in, final BatchEntries entries) {
         this.in = in;
         this.entries = entries;
-        bytes = new UnsafeBuffer(in.array());
+        bytes = new UnsafeBuffer(in);
     }
 
     /** Throws the error for the client, if the records are not exactly one valid batch. */
@@ -96,7 +96,7 @@ final class RecordDecoder {
         return batch;
     }
 
-    /** Returns the records in a buffer whose positions are the indexes of its array. */
+    /** Returns the records without their compression. */
     private static ByteBuffer body(
             final DefaultRecordBatch batch, final ByteBuffer whole, final MemoryBudget.Lease memory)
             throws IOException {

@@ -136,6 +136,11 @@ final class Topic implements AutoCloseable {
                 "the journal cannot be used now. The log of the site has the cause");
     }
 
+    /** The JVM reports a truncated mapped file with an {@link InternalError}. */
+    static String describe(final Throwable error) {
+        return error instanceof InternalError ? "a truncation of the control file" : error.toString();
+    }
+
     private void watch() {
         while (!isLost) {
             try (MessageSearch search = search()) { // it must not keep a deleted segment for long
@@ -144,17 +149,15 @@ final class Topic implements AutoCloseable {
                     final long replicated = control.replicated(Math.max(1, control.state().requiredSites));
                     refresh(search);
                     writers.releaseIfStopped();
-                    if (progress.sequence < control.durable() && progress.sequence == Watermark.of(control)) {
-                        control.awaitReplicated(Math.max(1, progress.state.requiredSites), replicated, REPLICATION_NS);
-                    } else {
+                    if (progress.sequence >= control.durable()) {
                         watch.await(IDLE_NS);
+                    } else if (progress.sequence == Watermark.of(control)) {
+                        control.awaitReplicated(Math.max(1, progress.state.requiredSites), replicated, REPLICATION_NS);
                     }
                 }
                 readers.closeIdle();
-            } catch (final IOException
-                    | RuntimeException
-                    | InternalError e) { // the JVM reports so a truncated control file
-                events.report(name + ": " + e.getMessage());
+            } catch (final IOException | RuntimeException | InternalError e) {
+                events.report(name + ": opens its journal again after " + describe(e));
                 isLost = true;
             }
         }

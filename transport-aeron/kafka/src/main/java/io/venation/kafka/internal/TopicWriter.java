@@ -68,7 +68,7 @@ final class TopicWriter implements AutoCloseable {
     }
 
     private void onError(final Throwable error) {
-        topic.events.report(topic.name + ": the writer starts again after " + error);
+        topic.events.report(topic.name + ": the writer starts again after " + Topic.describe(error));
         writer.onError(error);
     }
 
@@ -132,7 +132,9 @@ final class TopicWriter implements AutoCloseable {
         try {
             writer.close();
         } catch (final IOException e) {
-            topic.events.report(topic.name + ": " + e.getMessage());
+            topic.events.report(topic.name
+                    + ": closed its writer. The next record opens another one, without a restart of this site. Cause: "
+                    + (e.getCause() instanceof InternalError error ? Topic.describe(error) : e.getMessage()));
         } finally {
             isClosed = true;
             topic.wake();

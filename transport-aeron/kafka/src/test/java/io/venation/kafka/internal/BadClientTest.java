@@ -196,6 +196,7 @@ final class BadClientTest extends SingleSite {
                 assertTrue(wire.isEnded());
             }
         }
+        assertTrue(broker.hasLogged("does not speak Kafka's protocol"), broker.log::toString);
         try (Wire wire = broker.connect()) {
             final ProduceRequestData request = Wire.produceRequest(1, null);
             request.topicData()

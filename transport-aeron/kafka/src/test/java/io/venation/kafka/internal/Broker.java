@@ -11,6 +11,7 @@ import io.venation.link.LinkMessageReader;
 import io.venation.link.LinkMessageWriter;
 import io.venation.link.internal.write.Originals;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -65,7 +66,7 @@ final class Broker implements AutoCloseable {
 
     Broker restart() throws IOException {
         close();
-        final InetSocketAddress address = new InetSocketAddress("127.0.0.1", port);
+        final InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
         endpoint = new KafkaEndpoint(
                 new KafkaOptions(address, address, tls, users, () -> List.of(directory), writing, log::add));
         return this;

@@ -23,6 +23,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
@@ -107,6 +108,10 @@ final class LoginTest extends SingleSite {
         assertEquals(SaslAuthenticationException.class, failureOfSend(login(certificate, "shop", "secret-2")));
         assertEquals(List.of("tea"), broker.read());
         assertFalse(broker.hasLogged("secret"));
+        try (Wire plain = broker.connect()) {
+            plain.send(new ApiVersionsRequestData(), 0);
+            Broker.await(() -> broker.hasLogged("TLS handshake has failed"));
+        }
 
         final Path foreign = pem(
                 "foreign.pem",

@@ -153,7 +153,10 @@ final class SameAsKafkaTest extends SingleSite {
         FetchResponseData.PartitionData answer;
         do {
             answer = ((FetchResponseData) wire.call(Wire.fetchRequest(offset + seen.size(), 0), 12))
-                    .responses().getFirst().partitions().getFirst();
+                    .responses()
+                    .getFirst()
+                    .partitions()
+                    .getFirst();
             if (answer.errorCode() != 0) {
                 return Errors.forCode(answer.errorCode());
             }

@@ -14,10 +14,13 @@ import io.venation.journal.PeerStatus;
 import io.venation.link.Acknowledgement;
 import io.venation.link.LinkEnd;
 import io.venation.link.LinkSite;
+import io.venation.link.MessageProof;
 import io.venation.link.StreamStatus;
 import io.venation.link.internal.site.Promotion;
 import io.venation.security.KeyDirectory;
+import io.venation.store.StoreException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +30,8 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
@@ -152,12 +157,27 @@ final class SitesTest {
             assertEquals(List.of(), atB.fetch(9, 0), "a copy can lag");
             assertEquals(Errors.NONE, atA.commit(Wire.commitRequest("billing", 1, 0)));
 
+            final JoinGroupRequestData join = new JoinGroupRequestData()
+                    .setGroupId("billing")
+                    .setProtocolType("consumer")
+                    .setSessionTimeoutMs(600_000);
+            join.protocols().add(new JoinGroupRequestData.JoinGroupRequestProtocol().setName("range"));
+            atA.call(join, 5);
+
             LinkSite.promote(b.broker.directory, false, Broker.TIMEOUT);
             assertTrue(atA.isEnded());
+            try (Wire returned = a.broker.connect()) {
+                assertEquals(
+                        1,
+                        ((JoinGroupResponseData) returned.call(join, 5))
+                                .members()
+                                .size());
+            }
             assertEquals(0L, b.produce(Wire.batch(7, 0, 0, "first")));
             assertEquals(1L, b.produce(Wire.batch(7, 0, 1, "second")));
             Broker.await(() -> atB.committed("billing").equals(1L));
         }
+        Broker.await(() -> isProven(b.broker.directory, "second"));
         try (KafkaConsumer<String, String> consumer = a.broker.consumer()) {
             consumer.assign(List.of(Broker.PARTITION));
             assertEquals(
@@ -194,6 +214,21 @@ final class SitesTest {
         try (Wire wire = a.broker.restart().connect()) {
             assertEquals(Errors.NOT_ENOUGH_REPLICAS, wire.produce(Wire.ALL, Wire.plain("refused")));
             assertEquals(3, wire.watermark());
+        }
+    }
+
+    /** The site signs its frames a little later. */
+    private static boolean isProven(final Path directory, final String value) throws IOException {
+        try {
+            final byte[] proof = MessageProof.make(directory, 1, Kernels.select());
+            assertEquals(
+                    value,
+                    StandardCharsets.UTF_8
+                            .decode(MessageProof.check(proof, Kernels.select()).data())
+                            .toString());
+            return true;
+        } catch (final StoreException _) {
+            return false;
         }
     }
 

@@ -2,6 +2,7 @@ package io.venation.kafka.internal;
 
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
@@ -42,7 +43,7 @@ final class Wire implements AutoCloseable {
     private final Deque<RequestHeader> pending = new ArrayDeque<>();
 
     Wire(final int port) throws IOException {
-        socket = new Socket("127.0.0.1", port);
+        socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), port);
         socket.setTcpNoDelay(true);
     }
 

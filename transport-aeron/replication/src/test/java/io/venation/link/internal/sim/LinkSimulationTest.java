@@ -3,8 +3,8 @@ package io.venation.link.internal.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.read.MessageSearch;
 import java.lang.classfile.CodeBuilder;
 import java.lang.constant.ClassDesc;
@@ -125,7 +125,10 @@ final class LinkSimulationTest {
 
     @Test
     void shouldFindCopyThatIgnoresTheThirdSite() throws ReflectiveOperationException {
-        new PlantedBug(Watermark.class.getName(), "toAnnounce(", code -> code.loadConstant(Watermark.ALL).lreturn())
+        new PlantedBug(
+                        Watermark.class.getName(),
+                        "toAnnounce(",
+                        code -> code.loadConstant(Watermark.ALL).lreturn())
                 .assertFound(18, "is below the watermark");
     }
 }

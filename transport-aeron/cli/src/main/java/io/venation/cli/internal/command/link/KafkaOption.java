@@ -55,7 +55,8 @@ final class KafkaOption {
     @Option(
             names = "--kafka-key",
             paramLabel = "FILE",
-            description = "Key of the certificate, in PEM (default: it is in the file of --kafka-cert).")
+            description =
+                    "Key of the certificate, in PEM with PKCS #8 and no password (default: it is in the file of --kafka-cert).")
     private Path key;
 
     @Option(
