@@ -18,7 +18,9 @@ import org.apache.kafka.common.requests.FetchMetadata;
 
 /** Answers a fetch with records below the high watermark, and waits for them. It keeps no fetch sessions. Any thread. */
 final class Fetch {
-    private static final int LENGTH_LIMIT = 8 << 20;
+    /** Longer replies would outlive the young generation of the heap. */
+    private static final int LENGTH_LIMIT = 2 << 20;
+
     private static final int WAIT_LIMIT_MS = 30_000;
 
     /** A reply that is too short, or an obstacle in the journal, leads to another read only after this time. */

@@ -13,12 +13,14 @@ import org.agrona.concurrent.SystemNanoClock;
 
 /** Accepts Kafka's clients, and ends the connections that exceed a time limit. It has its own threads. */
 public final class KafkaEndpoint implements AutoCloseable {
-    static final int CONNECTION_LIMIT = 1_024;
+    /** A Java client keeps up to three connections. */
+    static final int CONNECTION_LIMIT = 4_096;
 
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long STACK_LENGTH = 512 << 10;
 
     private final KafkaOptions options;
+    private final int connectionLimit;
     private final Events events;
     private final Topics topics;
     private final Groups groups = new Groups(SystemNanoClock.INSTANCE);
@@ -32,13 +34,18 @@ public final class KafkaEndpoint implements AutoCloseable {
 
     /** Starts to listen. */
     public KafkaEndpoint(final KafkaOptions options) throws IOException {
+        this(options, CONNECTION_LIMIT);
+    }
+
+    KafkaEndpoint(final KafkaOptions options, final int connectionLimit) throws IOException {
         this.options = options;
+        this.connectionLimit = connectionLimit;
         events = new Events(options.log());
         topics = new Topics(options, events, this::closeConnections);
         requests = new Requests(options, topics, groups, events);
         try {
             server.setReuseAddress(true);
-            server.bind(options.address(), CONNECTION_LIMIT);
+            server.bind(options.address(), connectionLimit);
         } catch (final IOException e) {
             server.close();
             throw e;
@@ -83,7 +90,7 @@ public final class KafkaEndpoint implements AutoCloseable {
                     connections.add(connection);
                     connection.start(() -> connections.remove(connection));
                 } else {
-                    events.report("refused a client, because " + CONNECTION_LIMIT + " are connected");
+                    events.report("refused a client, because " + connectionLimit + " are connected");
                     socket.close();
                 }
             } catch (final IOException | OutOfMemoryError e) { // the system has no more descriptors or threads
@@ -98,7 +105,7 @@ public final class KafkaEndpoint implements AutoCloseable {
 
     /** A new connection replaces the oldest one that has sent no request, or has not logged in. */
     private boolean makeRoom() {
-        if (connections.size() >= CONNECTION_LIMIT) {
+        if (connections.size() >= connectionLimit) {
             connections.stream()
                     .filter(connection -> !connection.isEstablished())
                     .min(Comparator.comparingLong(Connection::startNs))
@@ -107,7 +114,7 @@ public final class KafkaEndpoint implements AutoCloseable {
                         connections.remove(oldest);
                     });
         }
-        return connections.size() < CONNECTION_LIMIT;
+        return connections.size() < connectionLimit;
     }
 
     private void watch() {

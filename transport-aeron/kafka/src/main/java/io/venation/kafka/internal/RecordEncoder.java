@@ -16,11 +16,13 @@ import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 
 /** Collects consecutive messages in one batch of Kafka's format 2, without compression. One thread. */
 final class RecordEncoder implements ControlledMessageHandler {
     private static final int FIRST_CAPACITY = 4 << 10;
 
+    private final ByteBufferOutputStream bytes = new ByteBufferOutputStream(FIRST_CAPACITY);
     private final MemoryRecordsBuilder builder;
     private final int lengthLimit;
     private final boolean needsOne;
@@ -37,14 +39,20 @@ final class RecordEncoder implements ControlledMessageHandler {
         this.lengthLimit = lengthLimit;
         this.needsOne = needsOne;
         this.memory = memory;
-        builder = MemoryRecords.builder(
-                ByteBuffer.allocate(FIRST_CAPACITY),
+        builder = new MemoryRecordsBuilder(
+                bytes,
                 RecordBatch.MAGIC_VALUE_V2,
                 Compression.NONE,
                 TimestampType.CREATE_TIME,
                 offset,
                 RecordBatch.NO_TIMESTAMP,
-                epoch);
+                RecordBatch.NO_PRODUCER_ID,
+                RecordBatch.NO_PRODUCER_EPOCH,
+                RecordBatch.NO_SEQUENCE,
+                false,
+                false,
+                epoch,
+                lengthLimit);
     }
 
     @Override
@@ -61,6 +69,10 @@ final class RecordEncoder implements ControlledMessageHandler {
                 (needsOne && builder.numRecords() == 0) || longest <= lengthLimit - builder.estimatedSizeInBytes();
         if (!fits || !memory.tryAdd(2 * longest)) { // the reply copies the batch
             return Action.ABORT;
+        }
+        if (bytes.remaining()
+                < longest) { // by itself, the stream would grow by a tenth, and copy a long batch fifty times
+            bytes.ensureRemaining(Math.max(longest, Math.min(3 * bytes.position(), lengthLimit - bytes.position())));
         }
         if (value.capacity() < length) {
             value = ByteBuffer.allocate(length);

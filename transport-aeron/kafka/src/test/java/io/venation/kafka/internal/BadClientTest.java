@@ -34,7 +34,6 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -235,11 +234,12 @@ final class BadClientTest extends SingleSite {
     }
 
     @Test
-    @Tag("slow")
     void shouldReplaceSilentConnectionsAndRefuseBeyondTheLimit() throws Exception {
+        broker.connectionLimit = 8;
+        broker.restart();
         final List<Wire> wires = new ArrayList<>();
         try (Wire silent = broker.connect()) {
-            while (wires.size() < KafkaEndpoint.CONNECTION_LIMIT) {
+            while (wires.size() < broker.connectionLimit) {
                 wires.add(broker.connect());
                 wires.getLast().call(new ApiVersionsRequestData(), 0);
             }

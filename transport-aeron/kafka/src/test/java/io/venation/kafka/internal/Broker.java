@@ -44,6 +44,7 @@ final class Broker implements AutoCloseable {
     final int port = FreePort.find();
     final List<String> log = new CopyOnWriteArrayList<>();
     KafkaOptions.Writing writing = DURABLE;
+    int connectionLimit = KafkaEndpoint.CONNECTION_LIMIT;
     SSLContext tls;
     KafkaOptions.Users users;
     private KafkaEndpoint endpoint;
@@ -68,7 +69,8 @@ final class Broker implements AutoCloseable {
         close();
         final InetSocketAddress address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
         endpoint = new KafkaEndpoint(
-                new KafkaOptions(address, address, tls, users, () -> List.of(directory), writing, log::add));
+                new KafkaOptions(address, address, tls, users, () -> List.of(directory), writing, log::add),
+                connectionLimit);
         return this;
     }
 
