@@ -18,8 +18,8 @@ import org.apache.kafka.common.requests.FetchMetadata;
 
 /** Answers a fetch with records below the high watermark, and waits for them. It keeps no fetch sessions. Any thread. */
 final class Fetch {
-    /** Longer replies would outlive the young generation of the heap. */
-    private static final int LENGTH_LIMIT = 2 << 20;
+    /** The default of the clients for a partition. Longer replies would make the heap grow. */
+    private static final int LENGTH_LIMIT = 1 << 20;
 
     private static final int WAIT_LIMIT_MS = 30_000;
 
