@@ -113,7 +113,7 @@ final class BlockReadingTest {
         journal.level = 0;
         journal.batch(5, 70_000);
         journal.batch(40_000, 7, 8); // frames 6 to 9
-        journal.batch(9);
+        journal.batch(80_000); // the retention keeps a segment's length of frames before the last one
         journal.keepLastSegment();
         for (long number = 0; number < 5; number++) {
             reader.seek(number);

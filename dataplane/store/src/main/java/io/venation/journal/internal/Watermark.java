@@ -17,8 +17,8 @@ public final class Watermark {
 
     /** Returns the sequence of the first frame above the watermark. */
     public static long of(final JournalControl control) {
-        final SiteState state = control.state();
-        return Math.min(control.durable(), limit(control, state));
+        final long durable = control.durable(); // first, because a later writer can require more sites
+        return Math.min(durable, limit(control, control.state()));
     }
 
     /** Returns what a source tells its sinks. If one other site is enough, each sink is that site. */

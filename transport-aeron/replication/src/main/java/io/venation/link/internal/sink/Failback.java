@@ -280,9 +280,17 @@ public final class Failback {
             return control.isCopy()
                     && lane.hasEpochs()
                     && (repair.find(fork) == 0
+                            || precedesOlderFile(fork, control, repair)
                             || JournalFork.list(stream.directory).stream()
                                     .anyMatch(former -> former.sequence() == fork));
         }
+    }
+
+    /** An older file brings back a header from before a rewind. The frame before it then only seems to differ. */
+    private static boolean precedesOlderFile(final long fork, final JournalControl control, final JournalRepair repair)
+            throws IOException {
+        final long segment = control.header().segmentOf(fork);
+        return control.generation() > 0 && control.header().segmentOf(fork + 1) > segment && !repair.isChained(segment);
     }
 
     /** Throws if the source skips frames, so that it has not compared those of an epoch that has ended earlier. */

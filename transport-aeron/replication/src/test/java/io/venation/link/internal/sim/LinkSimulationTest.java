@@ -54,7 +54,8 @@ final class LinkSimulationTest {
 
     /** Each of these seeds has found a fault. A change of the simulator's random choices turns them into ordinary runs. */
     @ParameterizedTest
-    @ValueSource(longs = {3_037, 4_610, 6_755, 6_954, 7_183, 7_900, 9_520, 11_269, 11_272, 11_879, 13_439, 16_635})
+    @ValueSource(
+            longs = {3_037, 4_610, 6_755, 6_954, 7_183, 7_900, 8_398, 9_520, 11_269, 11_272, 11_879, 13_439, 16_635})
     void shouldKeepGuaranteesInRareRuns(final long seed) {
         assertNull(run(seed).failure());
     }
