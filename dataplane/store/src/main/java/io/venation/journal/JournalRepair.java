@@ -413,11 +413,32 @@ public final class JournalRepair implements AutoCloseable {
         return Result.REPAIRED;
     }
 
+    /**
+     * Forces the segment. A failure also drops the pages that its writer has not forced yet, and a system can report that only here. So
+     * this method writes them again, for the writer's next force.
+     */
+    private void force(final FileChannel channel) throws IOException {
+        try {
+            StoreFiles.PLAIN.force(SegmentFiles.path(directory, segment), channel);
+        } catch (final IOException e) {
+            final long from = Math.max(segment, control.durable());
+            final long end = Math.min(segment + control.header().segmentFrames(), control.written());
+            if (from < end) {
+                try (Segment file = Segment.openToWrite(directory, control, segment)) {
+                    file.rewrite(from, end);
+                } catch (final IOException again) {
+                    e.addSuppressed(again);
+                }
+            }
+            throw e;
+        }
+    }
+
     private void storeHeader(final Digest head) throws IOException {
         final Path path = SegmentFiles.path(directory, segment);
         try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             StoreFiles.write(channel, control.header().at(segment, head).page(control.format()), 0);
-            StoreFiles.PLAIN.force(path, channel);
+            force(channel);
         }
     }
 
@@ -430,7 +451,7 @@ public final class JournalRepair implements AutoCloseable {
                     && OffHeap.isSame(
                             reader.receipts(), address + SealedFrameLayout.RECEIPT_OFFSET, ReceiptLayout.LENGTH)) {
                 file.replace(sequence, address);
-                file.force(StoreFiles.PLAIN);
+                force(file.channel);
             } else {
                 unproven.put(directory, sequence, address, isTrusted);
             }
@@ -487,7 +508,7 @@ public final class JournalRepair implements AutoCloseable {
             }
             forgetOtherHistory();
             unproven.moveInto(file);
-            file.force(StoreFiles.PLAIN);
+            force(file.channel);
         }
         if (otherStart != null) {
             storeHeader(otherStart);
@@ -603,7 +624,7 @@ public final class JournalRepair implements AutoCloseable {
         final Path path = SegmentFiles.path(directory, segment);
         try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.WRITE)) {
             StoreFiles.writeZeroes(channel, 0, SegmentHeader.PAGE_LENGTH);
-            StoreFiles.PLAIN.force(path, channel);
+            force(channel);
         }
     }
 

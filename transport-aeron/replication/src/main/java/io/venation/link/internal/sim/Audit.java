@@ -43,7 +43,11 @@ final class Audit {
             }
             case DurableDecoder.TEMPLATE_ID -> {
                 world.roles.observe(host);
-                site.scan();
+                if (site.isDamaged) {
+                    site.rescan(); // new frames can replace those of an older file, which keeps its length
+                } else {
+                    site.scan();
+                }
                 site.onReport(new DurableDecoder()
                         .wrapAndApplyHeader(message, 0, new MessageHeaderDecoder())
                         .next());

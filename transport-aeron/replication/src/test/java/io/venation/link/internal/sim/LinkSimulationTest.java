@@ -55,7 +55,10 @@ final class LinkSimulationTest {
     /** Each of these seeds has found a fault. A change of the simulator's random choices turns them into ordinary runs. */
     @ParameterizedTest
     @ValueSource(
-            longs = {3_037, 4_610, 6_755, 6_954, 7_183, 7_900, 8_398, 9_520, 11_269, 11_272, 11_879, 13_439, 16_635})
+            longs = {
+                3_037, 4_610, 6_755, 6_954, 7_183, 7_900, 8_398, 9_520, 11_269, 11_272, 11_879, 13_439, 16_635, 19_464,
+                19_519
+            })
     void shouldKeepGuaranteesInRareRuns(final long seed) {
         assertNull(run(seed).failure());
     }
