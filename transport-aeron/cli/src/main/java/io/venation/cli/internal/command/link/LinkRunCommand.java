@@ -48,7 +48,6 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  venation link run /srv/orders --listen 10.0.0.1:40914 --peer site-b --create",
-            "  venation link run /srv/orders --create --kafka 127.0.0.1:9092",
             "  venation link run --all-in /srv/streams --listen 10.0.0.2:40914 --peer site-a"
         })
 public final class LinkRunCommand extends StorageCommand {
