@@ -18,7 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the archive that {@code mvn package -Pdist} makes: its size, its contents, and commands in a read-only directory. */
 @Tag("slow")
 final class ArchiveTest {
-    private static final long LENGTH_MAX = 25_000_000;
+    /** The jars for Kafka's clients take 14 MB of it. */
+    private static final long LENGTH_MAX = 39_000_000;
+
     private static final Path TARGET = Path.of(System.getProperty("venation.root"), "transport-aeron", "target");
 
     @TempDir
