@@ -18,8 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the archive that {@code mvn package -Pdist} makes: its size, its contents, and commands in a read-only directory. */
 @Tag("slow")
 final class ArchiveTest {
-    /** The jars for Kafka's clients take 14 MB of it. */
-    private static final long LENGTH_MAX = 39_000_000;
+    /** Without the jars in {@code lib/kafka}, which have a limit of their own. */
+    private static final long LENGTH_MAX = 25_000_000;
+
+    private static final long KAFKA_LENGTH_MAX = 14_500_000;
 
     private static final Path TARGET = Path.of(System.getProperty("venation.root"), "transport-aeron", "target");
 
@@ -33,9 +35,14 @@ final class ArchiveTest {
         final List<Path> archives = list(TARGET, ".tar.gz");
         assumeTrue(!archives.isEmpty(), "skipped: no archive; add -Pdist");
         assertEquals(1, archives.size(), archives::toString);
-        assertTrue(Files.size(archives.getFirst()) <= LENGTH_MAX, archives::toString);
         run("tar", "xzf", archives.getFirst().toString());
         product = list(directory, "").getFirst();
+        long kafkaLength = 0;
+        for (final Path jar : list(product.resolve("lib/kafka"), ".jar")) {
+            kafkaLength += Files.size(jar);
+        }
+        assertTrue(kafkaLength <= KAFKA_LENGTH_MAX, "lib/kafka");
+        assertTrue(Files.size(archives.getFirst()) - kafkaLength <= LENGTH_MAX, archives::toString);
         run("chmod", "-R", "a-w", product.toString());
     }
 
