@@ -18,8 +18,12 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @EnabledIfSystemProperty(named = "venation.try.seconds", matches = ".+")
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 final class TryFaultsTest {
-    private static void survive(final String scenario, final int wantedCount) throws Exception {
+    private static final int FULL_SECONDS = 1200;
+
+    /** A run that is shorter than {@link #FULL_SECONDS} needs its share of the faults. */
+    private static void survive(final String scenario, final int fullCount) throws Exception {
         final String seconds = System.getProperty("venation.try.seconds");
+        final int wantedCount = Math.ceilDiv(fullCount * Integer.parseInt(seconds), FULL_SECONDS);
         for (int faultCount = 0; faultCount < wantedCount; ) {
             final CommandRun run =
                     Forked.withInput(new byte[0], "try", scenario, "--port", "0", "--seconds", seconds, "--json");
