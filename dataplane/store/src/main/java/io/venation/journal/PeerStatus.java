@@ -7,6 +7,8 @@ import io.venation.nativehash.internal.Futex;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.UUID;
@@ -31,6 +33,8 @@ public final class PeerStatus {
 
     /** All processes of a machine read the same time from it. */
     private static final NanoClock CLOCK = SystemNanoClock.INSTANCE;
+
+    private static final String CUT = "... (the log has the rest)";
 
     private static final VarHandle LONG = ValueLayout.JAVA_LONG.varHandle();
 
@@ -352,9 +356,20 @@ public final class PeerStatus {
     /**
      * Sets the last failure.
      *
-     * @param failure one line, or an empty text.
+     * @param failure one line, or an empty text. A line of more than 256 bytes is cut, and then refers to the log.
      */
     public void failure(final String failure) {
-        putText(memory, PeerEntryEncoder.failureEncodingOffset(), PeerEntryEncoder.failureEncodingLength(), failure);
+        final int length = PeerEntryEncoder.failureEncodingLength();
+        putText(memory, PeerEntryEncoder.failureEncodingOffset(), length, shorten(failure, length));
+    }
+
+    /** Marks the end of a text that does not fit, so that nobody runs half of a command in it. */
+    private static String shorten(final String text, final int length) {
+        if (text.getBytes(StandardCharsets.UTF_8).length <= length) {
+            return text;
+        }
+        final CharBuffer characters = CharBuffer.wrap(text);
+        StandardCharsets.UTF_8.newEncoder().encode(characters, ByteBuffer.allocate(length - CUT.length()), true);
+        return characters.flip() + CUT;
     }
 }

@@ -196,6 +196,17 @@ class FrameJournalTest {
         }
     }
 
+    @Test
+    void shouldMarkAFailureThatIsCut() throws Exception {
+        try (FrameJournal journal = create()) {
+            final PeerStatus peer = journal.control().peer("peer");
+            peer.failure("é".repeat(128));
+            assertEquals("é".repeat(128), peer.failure());
+            peer.failure("x" + "é".repeat(128));
+            assertEquals("x" + "é".repeat(114) + "... (the log has the rest)", peer.failure());
+        }
+    }
+
     /** A source and a sink in different processes can use one journal. */
     @Test
     void shouldGiveEachPeerAnEntryOfItsOwn() throws Exception {

@@ -81,25 +81,26 @@ public record ConsumerStatus(String name, long next, long lagCount, long lagMs, 
         }
         final long lagMs;
         final boolean isKept;
+        final boolean isDeleted;
         if (hasMessages) {
             final MessageSearch.Frame frame = search.frameFrom(next);
             final MessageSearch.Span span = search.framesOf(next);
             lagMs = frame == null ? 0 : Math.max(0, nowMs - frame.end().timeMs());
             isKept = span != null && span.first() >= control.first();
+            isDeleted = span != null
+                    ? span.first() < control.first()
+                    : frame != null && frame.end().sequence() == control.first() + 1;
         } else {
             lagMs = control.ageMs(directory, next, nowMs);
-            isKept = next >= control.first()
-                    && JournalGap.list(directory).stream().noneMatch(gap -> gap.contains(next));
+            isDeleted = next < control.first();
+            isKept = !isDeleted && JournalGap.list(directory).stream().noneMatch(gap -> gap.contains(next));
         }
-        return new ConsumerStatus(
-                name,
-                next,
-                lagCount,
-                lagMs,
-                isKept
-                        ? ""
-                        : "its next data is deleted or damaged. Run `venation link verify " + directory
-                                + "`. If it stays blocked, this names where it can continue: venation link read "
-                                + directory + " --from " + next);
+        final String cause = isDeleted
+                ? "its next data is deleted. This"
+                : "its next data is missing or damaged. Run `venation link verify " + directory
+                        + "`. If it stays blocked, this";
+        final String failure =
+                cause + " names where it can continue: venation link read " + directory + " --from " + next;
+        return new ConsumerStatus(name, next, lagCount, lagMs, isKept ? "" : failure);
     }
 }

@@ -137,8 +137,24 @@ final class LinkConsumerTest {
         try (LinkConsumer consumer = LinkConsumer.open(directory, "a")) {
             assertEquals(List.of(), readUntil(LinkMessageReader.NOT_KEPT, consumer.messages()));
         }
-        assertTrue(status().failure().contains("deleted"));
+        assertEquals(
+                "its next data is deleted. This names where it can continue: venation link read " + directory
+                        + " --from 0",
+                status().failure());
         assertEquals(numbers(2, 3), consume("new"));
+        move(1); // the last frames of this message are kept
+        assertTrue(status().failure().startsWith("its next data is deleted."), status()::toString);
+    }
+
+    @Test
+    void shouldAdviseARepairIfItsNextFrameIsDamaged() throws IOException {
+        try (MessageJournal journal = new MessageJournal(directory, false)) {
+            move(0);
+            journal.batch(1);
+            journal.batch(2);
+        }
+        MessageJournal.flip(directory, 0);
+        assertTrue(status().failure().contains("damaged. Run `venation link verify "), status()::toString);
     }
 
     @Test

@@ -282,7 +282,7 @@ public final class SecureClient implements AutoCloseable {
             if (e.getMessage().contains("certificate")) {
                 throw new RefusalException(
                         name + " does not trust this node. On that machine: venation keys trust NAME "
-                                + keys.currentKey().id());
+                                + keys.currentKey().id() + " --allow PERMISSIONS");
             }
             throw e;
         }

@@ -239,7 +239,7 @@ class SecureConnectionTest {
         skipFiveSeconds();
         assertEquals(
                 HOST + ":" + listener.port() + " does not trust this node. On that machine: venation keys trust NAME "
-                        + keysA.key().id(),
+                        + keysA.key().id() + " --allow PERMISSIONS",
                 connect(null).awaitEnd());
         assertTrue(accepted.isEmpty());
     }
