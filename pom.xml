@@ -389,6 +389,10 @@
             <runOrder>${test.order}</runOrder>
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
+            <!-- As in the launcher. In the POSIX locale, the JDK allocates to encode each name of a file. -->
+            <environmentVariables>
+              <LC_ALL>C.UTF-8</LC_ALL>
+            </environmentVariables>
             <systemPropertyVariables>
               <venation.root>${venation.root}</venation.root>
               <org.slf4j.simpleLogger.defaultLogLevel>warn</org.slf4j.simpleLogger.defaultLogLevel>
