@@ -96,11 +96,10 @@ public record ConsumerStatus(String name, long next, long lagCount, long lagMs, 
             isKept = !isDeleted && JournalGap.list(directory).stream().noneMatch(gap -> gap.contains(next));
         }
         final String cause = isDeleted
-                ? "its next data is deleted. This"
-                : "its next data is missing or damaged. Run `venation link verify " + directory
-                        + "`. If it stays blocked, this";
+                ? "its next data is deleted"
+                : "its next data is missing or damaged. First run `venation link verify " + directory + "`";
         final String failure =
-                cause + " names where it can continue: venation link read " + directory + " --from " + next;
+                cause + ". To find the next readable position: venation link read " + directory + " --from " + next;
         return new ConsumerStatus(name, next, lagCount, lagMs, isKept ? "" : failure);
     }
 }

@@ -138,7 +138,7 @@ final class LinkConsumerTest {
             assertEquals(List.of(), readUntil(LinkMessageReader.NOT_KEPT, consumer.messages()));
         }
         assertEquals(
-                "its next data is deleted. This names where it can continue: venation link read " + directory
+                "its next data is deleted. To find the next readable position: venation link read " + directory
                         + " --from 0",
                 status().failure());
         assertEquals(numbers(2, 3), consume("new"));
@@ -154,7 +154,7 @@ final class LinkConsumerTest {
             journal.batch(2);
         }
         MessageJournal.flip(directory, 0);
-        assertTrue(status().failure().contains("damaged. Run `venation link verify "), status()::toString);
+        assertTrue(status().failure().contains("damaged. First run `venation link verify "), status()::toString);
     }
 
     @Test

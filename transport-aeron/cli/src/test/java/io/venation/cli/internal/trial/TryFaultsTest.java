@@ -23,7 +23,7 @@ final class TryFaultsTest {
     /** A run that is shorter than {@link #FULL_SECONDS} needs its share of the faults. */
     private static void survive(final String scenario, final int fullCount) throws Exception {
         final String seconds = System.getProperty("venation.try.seconds");
-        final int wantedCount = Math.ceilDiv(fullCount * Integer.parseInt(seconds), FULL_SECONDS);
+        final int wantedCount = Math.max(1, Math.ceilDiv(fullCount * Integer.parseInt(seconds), FULL_SECONDS));
         for (int faultCount = 0; faultCount < wantedCount; ) {
             final CommandRun run =
                     Forked.withInput(new byte[0], "try", scenario, "--port", "0", "--seconds", seconds, "--json");
