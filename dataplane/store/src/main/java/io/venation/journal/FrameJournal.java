@@ -7,6 +7,7 @@ import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Refusals;
+import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import io.venation.receipt.Digest;
@@ -177,7 +178,7 @@ public final class FrameJournal implements AutoCloseable {
 
     private void begin(final SegmentHeader header, final boolean isCopy) throws IOException {
         lockKey = StoreFiles.fileKey(directory.resolve(StoreLock.NAME));
-        final SiteState state = StateKeeper.initial(header, isCopy);
+        final SiteState state = new SiteState(header, isCopy);
         state.commit = 1;
         StateFiles.write(directory, state, files); // first, because a control file alone would be that of an original
         control = JournalControl.create(directory, header, SegmentFormat.PACKED_BYTES, files);
@@ -445,7 +446,12 @@ public final class FrameJournal implements AutoCloseable {
         control.update(
                 state -> {
                     if (!JournalHistory.of(state).takeOvers().contains(takeOver)) {
-                        JournalHistory.enter(state, state.lineage.with(takeOver), null, null);
+                        JournalHistory.enter(
+                                state,
+                                state.lineage.with(takeOver),
+                                state.role().leads(),
+                                null,
+                                null);
                     }
                 },
                 files);
@@ -552,7 +558,7 @@ public final class FrameJournal implements AutoCloseable {
     public void becomeCopy() {
         try {
             if (!control.isCopy()) {
-                control.update(state -> state.isCopy = true, files);
+                control.update(state -> state.apply(new Role.Follow()), files);
             }
         } catch (final IOException e) {
             throw new UncheckedIOException(e);

@@ -289,7 +289,7 @@ public final class JournalControl implements AutoCloseable {
         if (!state.isSettled || !describes(state) || !JournalHistory.of(state).isMirrored(directory)) {
             tryUpdate(_ -> {}, StoreFiles.PLAIN);
         }
-        if (!state.isCopy) {
+        if (!state.role().isCopy()) {
             peers.correctHints(state.epoch().id());
         }
     }
@@ -314,7 +314,7 @@ public final class JournalControl implements AutoCloseable {
     }
 
     private static long roleHint(final SiteState state) {
-        return state.isCopy || state.fence != null ? ALL_BITS : 0;
+        return !state.role().leads() ? ALL_BITS : 0;
     }
 
     /** Sets the hints for a state that is durable. */
@@ -637,7 +637,7 @@ public final class JournalControl implements AutoCloseable {
      * @return false if they originate here.
      */
     public boolean isCopy() {
-        return state().isCopy;
+        return state().role().isCopy();
     }
 
     /**

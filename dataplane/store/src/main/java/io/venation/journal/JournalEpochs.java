@@ -3,6 +3,7 @@ package io.venation.journal;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreException;
@@ -96,10 +97,14 @@ final class JournalEpochs {
                 state -> {
                     if (!state.epoch().id().equals(lineage.last().id())) {
                         JournalHistory.enter(
-                                state, lineage, fork, control.durablePosition().chainHead());
+                                state,
+                                lineage,
+                                !isCopy,
+                                fork,
+                                control.durablePosition().chainHead());
+                    } else if (isCopy) {
+                        state.apply(new Role.Follow());
                     }
-                    state.isCopy = isCopy;
-                    state.successor = null;
                 },
                 files);
         control.restore(content);

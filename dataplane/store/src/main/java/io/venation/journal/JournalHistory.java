@@ -240,7 +240,12 @@ final class JournalHistory {
     }
 
     /** Moves a state to another lineage, and records its new epochs and the fork, which can be null. */
-    static void enter(final SiteState state, final Lineage lineage, final JournalFork fork, final Digest chainHead) {
+    static void enter(
+            final SiteState state,
+            final Lineage lineage,
+            final boolean leads,
+            final JournalFork fork,
+            final Digest chainHead) {
         final JournalHistory history = of(state);
         long removed = Long.MAX_VALUE;
         if (fork != null) {
@@ -256,6 +261,6 @@ final class JournalHistory {
                 : entry);
         lineage.epochs().stream().filter(epoch -> epoch.number() > 0).forEach(epoch -> history.add(epoch.takeOver()));
         state.history = history.encode();
-        state.enter(lineage, removed);
+        state.enter(lineage, leads, removed);
     }
 }

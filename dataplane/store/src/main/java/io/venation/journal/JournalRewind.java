@@ -98,8 +98,7 @@ final class JournalRewind {
                     files);
             control.update(
                     state -> {
-                        JournalHistory.enter(state, lineage, fork, head);
-                        state.isCopy = refillEnd == 0;
+                        JournalHistory.enter(state, lineage, refillEnd > 0, fork, head);
                         state.refillEnd = refillEnd;
                     },
                     files);

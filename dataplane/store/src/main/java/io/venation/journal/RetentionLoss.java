@@ -48,12 +48,14 @@ record RetentionLoss(NavigableMap<String, Long> sites, NavigableMap<String, Long
         state.hold.sites().forEach(name -> positions.put(name, 0L));
         for (final PeerStatus peer : control.peers()) {
             final long confirmed = peer.confirmed();
-            if (state.isCopy && peer.isSource() && peer.isIn(state.epoch().id())) {
+            if (state.role().isCopy()
+                    && peer.isSource()
+                    && peer.isIn(state.epoch().id())) {
                 positions.remove(peer.name()); // the frames have come from there
-            } else if (!state.isCopy && peer.isSource()) {
+            } else if (!state.role().isCopy() && peer.isSource()) {
                 positions.putIfAbsent(
                         peer.name(), peer.durable()); // a former source; this hint never decides a deletion
-            } else if (!state.isCopy || confirmed > 0) { // the other peers of a copy follow another site
+            } else if (!state.role().isCopy() || confirmed > 0) { // the other peers of a copy follow another site
                 positions.put(peer.name(), confirmed);
             }
         }

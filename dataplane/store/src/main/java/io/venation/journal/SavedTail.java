@@ -1,5 +1,6 @@
 package io.venation.journal;
 
+import io.venation.journal.internal.Role;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -45,7 +46,7 @@ final class SavedTail {
             saved.end(control.durablePosition());
             saved.update(
                     state -> {
-                        state.isCopy = true; // no writer may continue it by mistake
+                        state.apply(new Role.Follow()); // no writer may continue it by mistake
                         state.first = first;
                         state.end = control.durablePosition();
                     },

@@ -1,7 +1,7 @@
 package io.venation.journal;
 
 import io.venation.journal.internal.Fields;
-import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
@@ -74,7 +74,7 @@ final class StateKeeper {
     /** Returns the state that the hints describe. */
     private SiteState derive(final long stamp) throws IOException {
         final JournalHistory history = JournalHistory.readFile(directory);
-        final SiteState state = initial(control.header(), control.hintsCopy());
+        final SiteState state = new SiteState(control.header(), control.hintsCopy());
         state.commit = stamp;
         state.history = history.encode();
         state.requiredSites = control.requiredSitesHint();
@@ -84,7 +84,7 @@ final class StateKeeper {
         final long[] segments = SegmentFiles.list(directory);
         final long first = control.firstHint();
         final boolean isTail = segments.length > 0
-                && state.isCopy
+                && state.role().isCopy()
                 && control.header().segmentOf(first) == segments[0]
                 && directory.toRealPath().toString().matches(".*/tail-\\d+");
         final boolean isPlausible = first >= state.first
@@ -97,16 +97,6 @@ final class StateKeeper {
         return state;
     }
 
-    static SiteState initial(final SegmentHeader header, final boolean isCopy) {
-        final SiteState state = new SiteState();
-        state.header = header;
-        state.isCopy = isCopy;
-        state.lineage = Lineage.of(header.streamId());
-        state.first = header.firstSequence();
-        state.end = new JournalControl.Position(header.firstSequence(), header.chainHead());
-        return state;
-    }
-
     /** Takes the take-overs and rewinds that a process of an earlier release has made. */
     private void takeChanges(final SiteState state, final boolean isStamped, final long role) throws IOException {
         final JournalHistory own = JournalHistory.of(state);
@@ -115,20 +105,23 @@ final class StateKeeper {
                 .filter(takeOver -> !own.hasFollowed(takeOver))
                 .toList();
         final boolean isRewound = hinted.generation() > own.generation();
-        final boolean hasFollowed =
-                isStamped && !state.isCopy && state.fence == null && role == JournalControl.ALL_BITS;
+        final boolean hasFollowed = isStamped && state.role().leads() && role == JournalControl.ALL_BITS;
         if (isRewound) {
             state.end = hinted.lastFork();
         }
         if (isRewound || !takeOvers.isEmpty()) {
             state.history = hinted.encode();
             for (final TakeOver takeOver : takeOvers) {
-                state.enter(state.lineage.with(takeOver), 0);
+                final boolean leads =
+                        !control.hintsCopy() && (state.role().leads() || !state.lineage.contains(takeOver.id()));
+                state.enter(state.lineage.with(takeOver), leads, 0);
             }
-            state.isCopy = control.hintsCopy();
+            if (control.hintsCopy()) {
+                state.apply(new Role.Follow());
+            }
             state.isSettled = false;
         } else if (hasFollowed) {
-            state.isCopy = true;
+            state.apply(new Role.Follow());
             state.isSettled = false;
         }
     }

@@ -62,7 +62,7 @@ final class TailRecovery {
                 || control.generationHint() != JournalHistory.of(state).generation()
                 || Files.exists(SavedTail.pendingPath(directory, control.generationHint()))
                 || (state.commit > 0 && control.stamp() != state.commit)
-                || (!state.isCopy && end.sequence() < state.end.sequence())) {
+                || (!state.role().isCopy() && end.sequence() < state.end.sequence())) {
             return false;
         }
         final long[] segments = SegmentFiles.list(directory);
@@ -72,7 +72,7 @@ final class TailRecovery {
                         : format.content == control.content())
                 && (format != SegmentFormat.PACKED_BLOCKS || control.hasBlocks())
                 && !hidesFrames()
-                && ((!state.isCopy && end.equals(state.end)) || !lacksLastFrame());
+                && ((!state.role().isCopy() && end.equals(state.end)) || !lacksLastFrame());
     }
 
     private SegmentFormat formatOrNull(final long first) throws IOException {

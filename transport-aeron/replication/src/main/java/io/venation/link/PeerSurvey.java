@@ -38,7 +38,7 @@ final class PeerSurvey implements AutoCloseable {
         hasMessages = control.content() == StreamContent.MESSAGES;
         entries = control.peers();
         source = entries.stream()
-                .filter(entry -> state.isCopy
+                .filter(entry -> state.role().isCopy()
                         && (entry.isSource()
                                 || entry.durable() > control.written())) // an earlier release marks no source
                 .max(Comparator.comparing(PeerStatus::isStreaming).thenComparingLong(PeerStatus::heardMs))
@@ -74,7 +74,7 @@ final class PeerSurvey implements AutoCloseable {
             return Relation.SOURCE;
         }
         final boolean hasFollowed = entry.isStreaming() || entry.confirmed() > 0 || entry.protocol() == 0;
-        return !state.isCopy || (hasFollowed && !entry.isSource()) ? Relation.SINK : Relation.NONE;
+        return !state.role().isCopy() || (hasFollowed && !entry.isSource()) ? Relation.SINK : Relation.NONE;
     }
 
     private static String lacks(final PeerStatus entry) {

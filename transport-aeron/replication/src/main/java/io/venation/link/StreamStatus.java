@@ -152,12 +152,13 @@ public record StreamStatus(
                         + ". A running link fetches them from another site. For the next step, run: venation link verify "
                         + directory);
             }
-            if (state.fence != null) {
+            if (state.role().fence() != null) {
                 warnings.add(
-                        "another site has taken the stream over, in epoch " + state.fence.text()
+                        "another site has taken the stream over, in epoch "
+                                + state.role().fence().text()
                                 + ". This site acknowledges nothing until it follows that one. `venation link run` does that by itself, unless another warning says why not");
             }
-            if (state.grant != null && state.fence == null) {
+            if (state.role().grant() != null && state.role().fence() == null) {
                 warnings.add(
                         "this site has handed the stream over, and knows no new original yet. If that lasts, run `venation link promote` again at the other site");
             }
@@ -197,19 +198,19 @@ public record StreamStatus(
     }
 
     private static Role role(final SiteState state) {
-        if (state.isCopy) {
+        if (state.role().isCopy()) {
             return Role.COPY;
         }
         if (state.isWritable()) {
             return Role.ORIGINAL;
         }
-        return state.fence == null ? Role.HANDING_OVER : Role.SUPERSEDED;
+        return state.role().fence() == null ? Role.HANDING_OVER : Role.SUPERSEDED;
     }
 
     private static void addWarnings(final List<String> warnings, final Peer site, final SiteState state) {
         if (!site.alert().isEmpty()) {
             warnings.add(site.alert());
-        } else if (!site.hasSeenEpoch() && state.fence == null) {
+        } else if (!site.hasSeenEpoch() && state.role().fence() == null) {
             warnings.add(
                     site.connection().name() + " has not seen epoch "
                             + state.epoch().text()

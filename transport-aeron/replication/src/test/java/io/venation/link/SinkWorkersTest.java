@@ -83,7 +83,7 @@ class SinkWorkersTest extends LinkSites {
                         real.epochClock(),
                         name -> new Watched(name, real.workers().apply(name)),
                         null,
-                        real.promoters(),
+                        real.trust(),
                         null,
                         real.refusedDatagrams(),
                         handOverCount),

@@ -24,16 +24,19 @@ public final class Refusals {
 
     /** Returns the error for a state that is not {@linkplain SiteState#isWritable writable}. */
     public static StoreException notWritable(final Path directory, final SiteState state) {
-        if (state.fence != null) {
+        if (state.role().fence() != null) {
             return new StoreException(
                     directory,
-                    "another site has taken the stream over, in epoch " + state.fence.text() + ". Write at that site");
+                    "another site has taken the stream over, in epoch "
+                            + state.role().fence().text() + ". Write at that site");
         }
-        if (state.successor != null || state.grant != null) {
+        if (state.role().successor() != null || state.role().grant() != null) {
             return new StoreException(
                     directory,
                     "`venation link promote` moves the stream to "
-                            + (state.successor == null ? "another site" : state.successor) + ". Write at that site");
+                            + (state.role().successor() == null
+                                    ? "another site"
+                                    : state.role().successor()) + ". Write at that site");
         }
         return new StoreException(
                 directory,

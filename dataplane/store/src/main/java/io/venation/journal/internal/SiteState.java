@@ -45,19 +45,9 @@ public final class SiteState {
     /** The header with which the journal began. */
     public SegmentHeader header;
 
-    /** Whether the frames come from another site. */
-    public boolean isCopy;
+    private Role role;
 
     public Lineage lineage;
-
-    /** A later epoch that this site knows but does not follow yet, or null. The site then acknowledges nothing in its own epoch. */
-    public Epoch fence;
-
-    /** At an original, the site for which its writer must stop, or null. */
-    public String successor;
-
-    /** The epoch that this site has granted to its successor, or null. */
-    public Epoch grant;
 
     /** Null if there was none in this epoch. */
     public Request request;
@@ -88,13 +78,36 @@ public final class SiteState {
     /** The entries of the file {@code history}. */
     public byte[] history = {};
 
+    private SiteState() {}
+
+    /** Creates the state of a journal without frames. */
+    public SiteState(final SegmentHeader header, final boolean isCopy) {
+        this.header = header;
+        role = Role.of(isCopy, null, null, null);
+        lineage = Lineage.of(header.streamId());
+        first = header.firstSequence();
+        end = new JournalControl.Position(header.firstSequence(), header.chainHead());
+    }
+
+    public Role role() {
+        return role;
+    }
+
+    /** Changes the role within the epoch. */
+    public void apply(final Role.Event event) {
+        if (event instanceof Role.Enter) {
+            throw new IllegalArgumentException("event=" + event + ": needs enter()");
+        }
+        role = role.after(event, lineage);
+    }
+
     public Epoch epoch() {
         return lineage.last();
     }
 
     /** Returns whether a writer may append. */
     public boolean isWritable() {
-        return !isCopy && fence == null && successor == null;
+        return role instanceof Role.Original;
     }
 
     /** Returns whether this site has left an epoch in a conflict. */
@@ -113,7 +126,8 @@ public final class SiteState {
     }
 
     /** Moves to another epoch. The messages from {@code removedNumber} on are replaced too, whatever the epochs record. */
-    public void enter(final Lineage next, final long removedNumber) {
+    public void enter(final Lineage next, final boolean leads, final long removedNumber) {
+        role = role.after(new Role.Enter(next, leads), lineage);
         final long fork = Math.min(removedNumber, lineage.fork(next, Epoch::firstNumber));
         departures.replaceAll((_, former) -> new Departure(Math.min(fork, former.firstNumber()), former.isAbandoned()));
         departures.put(epoch().id(), new Departure(fork, false));
@@ -127,9 +141,7 @@ public final class SiteState {
         }
         lineage = next;
         watermark = 0;
-        fence = null;
-        successor = null;
-        grant = null;
+
         request = null;
     }
 
@@ -139,21 +151,21 @@ public final class SiteState {
         out.writeByte(header.suite().toByte());
         out.writeInt(header.segmentFrames());
         Fields.writePosition(out, new JournalControl.Position(header.firstSequence(), header.chainHead()));
-        out.writeBoolean(isCopy);
+        out.writeBoolean(role.isCopy());
         out.writeByte(requiredSites);
         out.writeLong(first);
         Fields.writePosition(out, end);
         out.writeBoolean(hasMessages);
         out.writeLong(refillEnd);
         lineage.write(out);
-        if (Fields.writePresence(out, fence)) {
-            fence.write(out);
+        if (Fields.writePresence(out, role.fence())) {
+            role.fence().write(out);
         }
-        if (Fields.writePresence(out, successor)) {
-            out.writeUTF(successor);
+        if (Fields.writePresence(out, role.successor())) {
+            out.writeUTF(role.successor());
         }
-        if (Fields.writePresence(out, grant)) {
-            grant.write(out);
+        if (Fields.writePresence(out, role.grant())) {
+            role.grant().write(out);
         }
         if (Fields.writePresence(out, request)) {
             Fields.writeId(out, request.id());
@@ -183,16 +195,18 @@ public final class SiteState {
         final int segmentFrames = in.readInt();
         final JournalControl.Position start = Fields.readPosition(in);
         state.header = new SegmentHeader(streamId, suite, segmentFrames, start.sequence(), start.chainHead());
-        state.isCopy = in.readBoolean();
+        final boolean isCopy = in.readBoolean();
         state.requiredSites = in.readByte();
         state.first = in.readLong();
         state.end = Fields.readPosition(in);
         state.hasMessages = in.readBoolean();
         state.refillEnd = in.readLong();
         state.lineage = Lineage.read(in);
-        state.fence = in.readBoolean() ? Epoch.read(in) : null;
-        state.successor = in.readBoolean() ? in.readUTF() : null;
-        state.grant = in.readBoolean() ? Epoch.read(in) : null;
+        state.role = Role.of(
+                isCopy,
+                in.readBoolean() ? Epoch.read(in) : null,
+                in.readBoolean() ? in.readUTF() : null,
+                in.readBoolean() ? Epoch.read(in) : null);
         state.request = in.readBoolean() ? new Request(Fields.readId(in), in.readBoolean(), in.readUTF()) : null;
         for (int count = in.readUnsignedShort(); count > 0; count--) {
             state.departures.put(Fields.readId(in), new Departure(in.readLong(), in.readBoolean()));

@@ -28,7 +28,7 @@ public final class Watermark {
     }
 
     private static boolean hasOwnSites(final SiteState state) {
-        return !state.isCopy || state.grant != null;
+        return !state.role().isCopy() || state.role().grant() != null;
     }
 
     private static long limit(final JournalControl control, final SiteState state) {

@@ -36,7 +36,7 @@ final class Topic implements AutoCloseable {
     record Progress(SiteState state, long generation, long sequence, long watermark) {
         /** Returns whether this site is the original, even if it has stopped its writer for a switchover. */
         boolean leads() {
-            return !state.isCopy && state.fence == null;
+            return state.role().leads();
         }
 
         LeaderEpochs epochs() {

@@ -4,7 +4,6 @@ import io.venation.aeron.StreamTotals;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.security.KeyDirectory;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.EpochClock;
@@ -18,7 +17,7 @@ import org.agrona.concurrent.NanoClock;
  * @param epochClock       the time of day.
  * @param workers          creates a worker with a name.
  * @param keys             null if the sessions use no keys.
- * @param promoters        tests whether a peer with a name has the permission to promote a stream with a name.
+ * @param trust            knows the keys and the permissions of the peers.
  * @param totals            null if frames are not counted.
  * @param refusedDatagrams returns how many datagrams the driver has dropped.
  * @param handOverCount    a sink passes runs with at least so many frames to its workers; {@link #NEVER} without spare cores.
@@ -29,7 +28,7 @@ public record Environment(
         EpochClock epochClock,
         Function<String, Worker> workers,
         KeyDirectory keys,
-        BiPredicate<String, String> promoters,
+        Trust trust,
         StreamTotals totals,
         LongSupplier refusedDatagrams,
         int handOverCount) {

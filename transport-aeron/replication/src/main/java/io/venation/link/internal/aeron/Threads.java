@@ -3,8 +3,6 @@ package io.venation.link.internal.aeron;
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.link.internal.Environment;
 import io.venation.security.KeyDirectory;
-import io.venation.security.Permission;
-import io.venation.security.TrustedNode;
 import io.venation.session.SessionContext;
 import org.agrona.concurrent.SystemEpochClock;
 
@@ -28,14 +26,9 @@ public final class Threads {
                 SystemEpochClock.INSTANCE,
                 WorkerThread::new,
                 keys,
-                (peer, stream) ->
-                        keys == null || mayPromote(keys.trustedOrNone().find(peer), stream),
+                new KeyTrust(keys),
                 context.totals(),
                 () -> EmbeddedDriver.refusedDatagrams(context.aeron()),
                 Runtime.getRuntime().availableProcessors() < LEAST_CORE_COUNT ? Environment.NEVER : HAND_OVER_COUNT);
-    }
-
-    private static boolean mayPromote(final TrustedNode node, final String stream) {
-        return node != null && node.allows(Permission.Kind.PROMOTE, stream);
     }
 }

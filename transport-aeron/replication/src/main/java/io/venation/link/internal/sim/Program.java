@@ -1,6 +1,7 @@
 package io.venation.link.internal.sim;
 
 import io.venation.link.internal.Environment;
+import io.venation.link.internal.Trust;
 import io.venation.link.internal.Worker;
 import io.venation.link.internal.sim.disk.Mount;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import java.util.Queue;
 import org.agrona.concurrent.AgentTerminationException;
 
 /** A simulated process. Its threads take turns, and it can be killed within any of its disk operations. */
-abstract class Program {
+abstract class Program implements Trust {
     final World world;
     final Host host;
     final Mount mount;
@@ -74,13 +75,24 @@ abstract class Program {
                 host::timeMs,
                 this::newWorker,
                 null,
-                this::mayPromote,
+                this,
                 null,
                 () -> 0,
                 world.hasSpareCores ? 1 : Environment.NEVER);
     }
 
-    private boolean mayPromote(final String peer, final String stream) {
+    @Override
+    public long key(final String peer) {
+        return NO_KEY;
+    }
+
+    @Override
+    public long ownKey() {
+        return NO_KEY;
+    }
+
+    @Override
+    public boolean mayPromote(final String peer, final String stream) {
         return world.hosts.stream().noneMatch(other -> other.isDrilled && other.name.equals(peer));
     }
 

@@ -101,10 +101,14 @@ final class Roles {
         if (state == null || isRolledBack) {
             return;
         }
-        final Reign latest = state.fence == null ? reign : reigns.get(state.fence.id());
-        if (!state.isCopy && (!reign.host.equals(host) || reign.isHandedOver)) {
+        final Reign latest = state.role().fence() == null
+                ? reign
+                : reigns.get(state.role().fence().id());
+        if (!state.role().isCopy() && (!reign.host.equals(host) || reign.isHandedOver)) {
             world.fail(host + " is a second original of " + reign);
-        } else if (state.isCopy && reign.host.equals(host) && promoted.stream().allMatch(host::equals)) {
+        } else if (state.role().isCopy()
+                && reign.host.equals(host)
+                && promoted.stream().allMatch(host::equals)) {
             world.fail("the original at " + host + " has become a copy");
         } else if (latest.host.isDrilled && !host.isDrilled) {
             world.fail(host + " obeys " + latest + ", which is a drill");

@@ -104,7 +104,9 @@ public final class Failback {
         if (state.hasAbandoned(epochId())) {
             return Lineage.Relation.OLDER;
         }
-        if (state.fence == null || lineage.contains(state.fence.id()) || relation == Lineage.Relation.OLDER) {
+        if (state.role().fence() == null
+                || lineage.contains(state.role().fence().id())
+                || relation == Lineage.Relation.OLDER) {
             return relation;
         }
         return relation == Lineage.Relation.SAME ? Lineage.Relation.OLDER : Lineage.Relation.CONFLICT;
@@ -126,24 +128,24 @@ public final class Failback {
         requireAdmitted();
         // An earlier release does not record each take-over, so its epochs can only seem to conflict.
         final boolean isCertain = lane.hasEpochs()
-                && (state.fence != null
+                && (state.role().fence() != null
                         || state.lineage.beyond(lineage).stream()
                                 .anyMatch(epoch -> epoch.cause() != Epoch.Cause.OLD_TAKE_OVER));
         if (relation == Lineage.Relation.CONFLICT && isCertain) {
             if (!stream.mayRewind()) {
                 throw refusal(
                         "two sites have taken it over, in the epochs "
-                                + Objects.requireNonNullElse(state.fence, state.epoch())
+                                + Objects.requireNonNullElse(state.role().fence(), state.epoch())
                                         .text() + " and " + lineage.last().text(),
                         "If the source's is the right one, start the link here again with --rewind");
             }
             stream.useRewind();
         }
-        if (relation == Lineage.Relation.SAME && !state.isCopy) {
+        if (relation == Lineage.Relation.SAME && !state.role().isCopy()) {
             // The source can serve this very directory, so only a new frame makes it a copy.
             stream.heals(stream.heals()
                     || (!isSourceOriginal && journal.next() < journal.control().expectedEnd()));
-        } else if (relation != Lineage.Relation.SAME || !state.isCopy || !state.isSettled) {
+        } else if (relation != Lineage.Relation.SAME || !state.role().isCopy() || !state.isSettled) {
             journal.follow(lineage);
         }
     }

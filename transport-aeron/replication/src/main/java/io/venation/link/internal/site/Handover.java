@@ -5,6 +5,7 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
 import java.io.IOException;
 import java.util.List;
@@ -46,19 +47,20 @@ final class Handover {
             refused = null;
             refusal = "";
         }
-        final SiteStream.Heard asker = state.isCopy || state.fence != null
+        final SiteStream.Heard asker = !state.role().leads()
                 ? null
                 : heard.stream()
                         .filter(peer -> peer.report().request() != null
                                 && !peer.report().request().equals(refused)
                                 && state.lineage.relationOf(peer.journal().lineage()) == Lineage.Relation.SAME
-                                && (state.successor == null || state.successor.equals(peer.peer())))
+                                && (state.role().successor() == null
+                                        || state.role().successor().equals(peer.peer())))
                         .findFirst()
                         .orElse(null);
-        if (state.successor == null) {
+        if (state.role().successor() == null) {
             isStopping = false;
             if (asker != null && accepts(asker)) {
-                control.update(own -> own.successor = own.isWritable() ? asker.peer() : own.successor);
+                control.update(own -> own.apply(new Role.StopWriter(asker.peer())));
                 stream.log("stopping the writer, because " + asker.peer() + " is being promoted");
                 decide(heard, nowNs);
             }
@@ -71,7 +73,7 @@ final class Handover {
         stream.stopCopying();
         if (asker != null && !FrameJournal.hasWriter(stream.directory)) {
             grant(asker);
-        } else if (nowNs - stoppingNs >= STOP_NS || state.fence != null) {
+        } else if (nowNs - stoppingNs >= STOP_NS || state.role().fence() != null) {
             if (asker != null) {
                 refuse(
                         asker,
@@ -112,10 +114,8 @@ final class Handover {
             }
             final Epoch grant = journal.nextEpoch(asker.report().request(), Epoch.Cause.SWITCHOVER);
             journal.control().update(state -> {
-                if (asker.peer().equals(state.successor) && state.epoch().id().equals(grant.parent())) {
-                    state.isCopy = true;
-                    state.successor = null;
-                    state.grant = grant;
+                state.apply(new Role.Grant(asker.peer(), grant));
+                if (grant.equals(state.role().grant())) {
                     state.end = new JournalControl.Position(grant.sequence(), grant.chainHead());
                 }
             });
@@ -125,7 +125,7 @@ final class Handover {
     }
 
     private void resume() throws IOException {
-        stream.served.control.update(state -> state.successor = null);
+        stream.served.control.update(state -> state.apply(new Role.Resume()));
         isStopping = false;
         stream.log("the switchover has not happened, so a writer can start here again");
     }

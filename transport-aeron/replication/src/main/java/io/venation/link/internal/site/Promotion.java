@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import org.agrona.CloseHelper;
@@ -34,8 +35,9 @@ public final class Promotion implements AutoCloseable {
      * @param epoch     in which this site is the original.
      * @param isChanged false if it was the original before.
      * @param missing   what a forced take-over is known to give up, or an empty text.
+     * @param warnings  one line for each site that was not asked, or that cannot follow.
      */
-    public record Result(Epoch epoch, boolean isChanged, String missing) {}
+    public record Result(Epoch epoch, boolean isChanged, String missing, List<String> warnings) {}
 
     private final Path directory;
     private final boolean isForced;
@@ -117,7 +119,8 @@ public final class Promotion implements AutoCloseable {
         final boolean isChanged = !state.epoch().id().equals(startEpoch);
         if (state.isWritable() && (isChanged || !renews)) {
             final Epoch epoch = (state.isSettled ? state : control.update(_ -> {})).epoch();
-            return new Result(epoch, isChanged, isChanged && epoch.cause() == Epoch.Cause.TAKE_OVER ? missing : "");
+            return new Result(
+                    epoch, isChanged, isChanged && epoch.cause() == Epoch.Cause.TAKE_OVER ? missing : "", List.of());
         }
         if (state.request == null || lock == null || state.request.answer().isEmpty()) {
             missing = missing(directory, control, kernels);

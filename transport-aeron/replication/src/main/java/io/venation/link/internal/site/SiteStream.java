@@ -194,9 +194,9 @@ final class SiteStream implements AutoCloseable {
     }
 
     private static String role(final SiteState state) {
-        return (state.isCopy
+        return (state.role().isCopy()
                         ? "this site is a copy"
-                        : state.fence == null ? "this site is the original" : "this site was the original")
+                        : state.role().fence() == null ? "this site is the original" : "this site was the original")
                 + " in epoch " + state.epoch().text();
     }
 
@@ -243,7 +243,10 @@ final class SiteStream implements AutoCloseable {
         watchForOriginal(state, heard, nowNs);
         if (handover.isActive()
                 || succession.isActive()
-                || (state.fence != null && copy == null && !heard.isEmpty() && FrameJournal.hasWriter(directory))) {
+                || (state.role().fence() != null
+                        && copy == null
+                        && !heard.isEmpty()
+                        && FrameJournal.hasWriter(directory))) {
             dueNs = nowNs;
             site.hurry();
         }
@@ -307,7 +310,7 @@ final class SiteStream implements AutoCloseable {
                 answer == null || answer.journal() == null || !answer.journal().isCopy()
                         ? null
                         : followed.sink().reports().peer();
-        if (!state.isCopy || source == null || !served.streamsTo(served.site(source))) {
+        if (!state.role().isCopy() || source == null || !served.streamsTo(served.site(source))) {
             originalNs = nowNs;
         }
         for (final Heard peer : heard) {

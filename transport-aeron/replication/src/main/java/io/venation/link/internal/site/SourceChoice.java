@@ -49,7 +49,8 @@ final class SourceChoice {
                 .filter(this::isCandidate)
                 .max(rank)
                 .or(() -> links.stream()
-                        .filter(link -> link.sink().lacksReports() && (state == null || state.isCopy))
+                        .filter(link -> link.sink().lacksReports()
+                                && (state == null || state.role().isCopy()))
                         .findFirst())
                 .orElse(null);
     }
@@ -57,8 +58,8 @@ final class SourceChoice {
     /** A rival is a candidate beside this copy's own original only if that one yields. The rival's epoch can have a lower number. */
     private boolean beatsOwnOriginal(final Site.Link link) {
         return state != null
-                && state.isCopy
-                && state.fence == null
+                && state.role().isCopy()
+                && state.role().fence() == null
                 && state.lineage.relationOf(journalOf(link).lineage()) == Lineage.Relation.CONFLICT
                 && stream.site.links.stream()
                         .map(this::journalOf)
@@ -76,8 +77,8 @@ final class SourceChoice {
         final ReportExchange exchange = link.sink().reports();
         return stream.site
                 .env
-                .promoters()
-                .test(exchange == null || exchange.peer() == null ? link.name() : exchange.peer(), stream.name);
+                .trust()
+                .mayPromote(exchange == null || exchange.peer() == null ? link.name() : exchange.peer(), stream.name);
     }
 
     private boolean isCandidate(final Site.Link link) {
@@ -94,7 +95,7 @@ final class SourceChoice {
         if (state.lineage.relationOf(peer.lineage()) != Lineage.Relation.SAME) {
             return !state.isWritable() || state.lineage.relationOf(peer.lineage()) == Lineage.Relation.CONFLICT;
         }
-        if (state.isCopy) {
+        if (state.role().isCopy()) {
             return peer.isOriginal() || peer.grant() != null || peer.durable() >= stream.served.control.durable();
         }
 
@@ -107,9 +108,12 @@ final class SourceChoice {
             return false;
         }
         return switch (state.lineage.relationOf(lineage)) {
-            case SAME -> state.fence == null;
+            case SAME -> state.role().fence() == null;
             case NEWER ->
-                (state.fence == null || lineage.contains(state.fence.id())) ? mayPromote(link) : yieldsTo(link);
+                (state.role().fence() == null
+                                || lineage.contains(state.role().fence().id()))
+                        ? mayPromote(link)
+                        : yieldsTo(link);
             case OLDER -> false;
             case CONFLICT -> yieldsTo(link);
         };
@@ -120,7 +124,8 @@ final class SourceChoice {
         if (!stream.site.options.rewinds() || !mayPromote(link)) {
             return false;
         }
-        final UUID own = Objects.requireNonNullElse(state.fence, state.epoch()).id();
+        final UUID own =
+                Objects.requireNonNullElse(state.role().fence(), state.epoch()).id();
         final List<Report> peers = stream.site.links.stream()
                 .map(stream::reportOf)
                 .filter(report -> report != null && report.journal() != null)

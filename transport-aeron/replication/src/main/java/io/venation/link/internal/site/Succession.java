@@ -66,8 +66,8 @@ final class Succession {
                         .orElse(null);
         // The original has ended with the grant, so this step does not depend on the command.
         if (grant != null
-                && state.isCopy
-                && state.fence == null
+                && state.role().isCopy()
+                && state.role().fence() == null
                 && new JournalControl.Position(grant.sequence(), grant.chainHead()).equals(control.durablePosition())) {
             pending = request;
             if (stream.isReported()) {
@@ -103,7 +103,7 @@ final class Succession {
     /** Returns why the original cannot hand over, or null while it is worth waiting. */
     private String obstacle(
             final SiteState state, final List<SiteStream.Heard> heard, final boolean isGranted, final long nowNs) {
-        if (!state.isCopy && state.fence == null) {
+        if (state.role().leads()) {
             return "this original has lost frames, or has a rival";
         }
         final boolean isStalled = nowNs - progressNs >= STALL_NS;
@@ -112,10 +112,11 @@ final class Succession {
                         && state.lineage.relationOf(peer.journal().lineage()) == Lineage.Relation.SAME)
                 .findAny()
                 .orElse(null);
-        if (state.fence != null) {
+        if (state.role().fence() != null) {
             return isStalled
-                    ? "this site does not follow the latest epoch, " + state.fence.text()
-                            + ". The remedy is in: venation link status " + stream.directory
+                    ? "this site does not follow the latest epoch, "
+                            + state.role().fence().text() + ". The remedy is in: venation link status "
+                            + stream.directory
                     : null;
         }
         if (original != null && pending.id().equals(original.report().refused()) && asks) {

@@ -241,7 +241,7 @@ final class SourceLane extends Lane {
     }
 
     private void requireNoFence() {
-        final Epoch fence = control.state().fence;
+        final Epoch fence = control.state().role().fence();
         if (fence != null) {
             throw new SessionException(
                     "another site has taken the stream over, in epoch " + fence.text() + ". Follow that site");

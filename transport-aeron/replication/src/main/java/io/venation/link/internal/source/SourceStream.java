@@ -15,6 +15,7 @@ import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Fields;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.LinkSource;
@@ -182,11 +183,11 @@ public final class SourceStream implements AutoCloseable {
                 ? new Report.Journal(
                         control.header().streamId(),
                         state.lineage,
-                        state.isCopy,
-                        state.fence != null,
+                        state.role().isCopy(),
+                        state.role().fence() != null,
                         control.durable(),
                         messageCount(),
-                        state.grant)
+                        state.role().grant())
                 : null;
     }
 
@@ -203,15 +204,16 @@ public final class SourceStream implements AutoCloseable {
         if ((relation == Lineage.Relation.NEWER || relation == Lineage.Relation.CONFLICT) && !mayPromote(peer)) {
             alert(peer, Alert.NOT_PERMITTED);
         } else if (relation == Lineage.Relation.NEWER
-                && (state.fence == null || state.fence.number() < lineage.last().number())) {
-            control.update(own ->
-                    own.fence = own.lineage.relationOf(lineage) == Lineage.Relation.NEWER ? lineage.last() : own.fence);
+                && (state.role().fence() == null
+                        || state.role().fence().number() < lineage.last().number())) {
+            control.update(own -> own.apply(new Role.Fence(lineage)));
             alert(peer, null);
             report(peer + " is in the later epoch " + lineage.last().text()
                     + ", so this site acknowledges nothing more in epoch "
                     + state.epoch().text());
         } else if ((relation == Lineage.Relation.CONFLICT
-                        || (relation == Lineage.Relation.NEWER && isRival(state.fence, lineage.last())))
+                        || (relation == Lineage.Relation.NEWER
+                                && isRival(state.role().fence(), lineage.last())))
                 && !state.hasAbandoned(lineage.last().id())) {
             alert(peer, Alert.CONFLICT);
         } else if (relation == Lineage.Relation.OLDER
@@ -243,7 +245,7 @@ public final class SourceStream implements AutoCloseable {
     }
 
     public boolean mayPromote(final String peer) {
-        return env.promoters().test(peer, name);
+        return env.trust().mayPromote(peer, name);
     }
 
     /** Returns the entry of a site, which is new if there was none. */

@@ -96,7 +96,7 @@ public final class MessageAcknowledgements {
     /** Returns whether the sites can still confirm frames of a writer that has stopped. They do during a switchover. */
     public boolean canAdvance() {
         final SiteState state = control.state();
-        return state.fence == null && state.epoch().id().equals(epochId);
+        return state.role().fence() == null && state.epoch().id().equals(epochId);
     }
 
     /** Reads the journal for the last time, and ends all waits. */

@@ -166,7 +166,7 @@ final class ByteWriting {
         while (writer.acknowledged() < next && !watch.isTimedOut()) {
             final IOException failure = writer.commit().failure();
             if (failure instanceof StoreException) { // the writer stops for good
-                if (writer.control().state().fence != null
+                if (writer.control().state().role().fence() != null
                         || System.nanoTime() - runningNs > WriteWatch.LAST_ACKNOWLEDGEMENTS.toNanos()) {
                     return;
                 }

@@ -13,6 +13,7 @@ import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.Role;
 import io.venation.link.StreamStatus;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.metrics.Metric;
@@ -88,7 +89,7 @@ final class LinkStatusTest {
     void shouldShowWhatACopyLacksAndWhatATakeOverGivesUp() throws IOException {
         site.write("write --lines", "a");
         try (JournalControl control = JournalControl.open(site.directory())) {
-            control.update(state -> state.isCopy = true);
+            control.update(state -> state.apply(new Role.Follow()));
             meet(control, "site-a").announce(5, 1_001, System.currentTimeMillis());
             meet(control, "site-c");
         }
@@ -109,7 +110,7 @@ final class LinkStatusTest {
     void shouldShowAnOriginalThatTakesNoWriter() throws IOException {
         site.write("write --lines", "a");
         try (JournalControl control = JournalControl.open(site.directory())) {
-            control.update(state -> state.successor = "site-b");
+            control.update(state -> state.apply(new Role.StopWriter("site-b")));
             assertEquals("handing_over", site.status().get("role"));
             fence(control);
         }
@@ -118,8 +119,8 @@ final class LinkStatusTest {
     }
 
     static void fence(final JournalControl control) throws IOException {
-        control.update(state -> state.fence =
-                state.epoch().next(UUID.randomUUID(), control.durablePosition(), 1, Epoch.Cause.TAKE_OVER));
+        control.update(state -> state.apply(new Role.Fence(state.lineage.with(
+                state.epoch().next(UUID.randomUUID(), control.durablePosition(), 1, Epoch.Cause.TAKE_OVER)))));
     }
 
     @Test
