@@ -74,6 +74,7 @@
     <field name="otherDamage" id="32" type="uint64" description="1 + a damaged frame that waits for the repair of another segment; 0 if there is none"/>
     <field name="sourceWatermark" id="33" type="uint64" description="high watermark that the source has announced in the upper 48 bits, and a check of it and the epoch"/>
     <field name="wantsWatermark" id="34" type="uint64" description="not 0 if a sink asks its source for each change of the high watermark"/>
+        <field name="siteChanges" id="35" type="uint64" description="changes with the files site-0 and site-1"/>
   </sbe:message>
   <sbe:message name="PeerEntry" id="3" blockLength="512" description="state of the stream at another site, from the third page of the control file">
     <field name="name" id="1" type="PeerName"/>
@@ -99,6 +100,9 @@
     <field name="protocol" id="21" type="uint64" description="version of the last connection, 0 if unknown"/>
     <field name="alert" id="22" type="uint64" description="0, or the code of a disagreement about the original"/>
     <field name="isSource" id="23" type="uint64" description="1 if durable is the end that the site has announced as a source"/>
+        <field name="first" id="24" type="uint64" description="the site has received all frames from here on; only for the status"/>
+        <field name="directoryTag" id="25" type="uint64" description="XOR of the halves of the id of its directory, 0 if it has none"/>
+        <field name="keyTag" id="26" type="uint64" description="the upper 40 bits of the id of its key, and 24 bits of a checksum of the name and both tags"/>
   </sbe:message>
   <sbe:message name="FrameEntry" id="4" blockLength="80" description="one frame in the table of a segment of format 2; zeroes until it is written">
     <field name="r96Digest" id="1" type="Digest" description="as in the receipt"/>

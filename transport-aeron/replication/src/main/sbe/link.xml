@@ -7,8 +7,7 @@
                    xmlns:xi="http://www.w3.org/2001/XInclude"
                    package="io.venation.codec.link"
                    id="19"
-                   version="3"
-                   semanticVersion="3"
+                   version="4" semanticVersion="4"
                    description="a journal, from its source to its sinks"
                    byteOrder="littleEndian">
   <xi:include href="../../../../../dataplane/core/src/main/sbe/common-types.xml"/>
@@ -41,9 +40,12 @@
     <field name="deduplicates" id="6" type="BooleanType" description="the source sends Batch messages, and repeated frames only as receipts"/>
     <field name="isOriginal" id="10" type="BooleanType" sinceVersion="3" description="the sink's journal is no copy yet, so it can have frames of its own"/>
     <field name="hasMessages" id="11" type="BooleanType" sinceVersion="3" description="of the sink's journal, for an original that has lost all its frames"/>
+        <field name="process" id="12" type="int64" sinceVersion="4" description="random, one for each start of the sink"/>
+        <field name="vouchedHead" id="13" type="Digest" sinceVersion="4" description="chain head at the end of the frames for which the sink vouches, if that is before next; otherwise zero"/>
     <data name="name" id="7" type="varBytes" description="name of the sink, 1..64 bytes of UTF-8"/>
     <data name="stream" id="8" type="varBytes" sinceVersion="2" description="name of the stream, up to 1,024 bytes of UTF-8; empty if the source chooses"/>
     <data name="lineage" id="9" type="varBytes" sinceVersion="3" description="the epochs of the sink's journal; empty without one"/>
+        <data name="site" id="14" type="varBytes" sinceVersion="4" description="id, first frame and provenance of the sink's directory"/>
   </sbe:message>
   <sbe:message name="FollowReply" id="2" description="source: the frames follow on the frame stream if the result is STREAMING">
     <field name="result" id="1" type="FollowResult"/>
@@ -59,6 +61,7 @@
     <field name="isOriginal" id="12" type="BooleanType" sinceVersion="3" description="false if the source is a copy"/>
     <data name="stream" id="10" type="varBytes" sinceVersion="2" description="name of the stream; with NO_STREAM, the names that the sink may read, for its user. Up to 1,024 bytes of UTF-8"/>
     <data name="lineage" id="13" type="varBytes" sinceVersion="3" description="the epochs of the source; empty with NO_STREAM"/>
+        <data name="site" id="14" type="varBytes" sinceVersion="4" description="id, first frame and provenance of the source's directory; empty with NO_STREAM"/>
   </sbe:message>
   <sbe:message name="Beat" id="3" description="source: sent every second">
     <field name="timeNs" id="1" type="int64" description="the source's clock; the sink repeats it"/>
@@ -141,6 +144,7 @@
     <field name="isKept" id="3" type="BooleanType" description="false if the source cannot compute the head"/>
   </sbe:message>
 <sbe:message name="SiteReport" id="17" sinceVersion="3" description="either end, outside all lanes: describes a stream at its site">
+        <field name="process" id="3" type="int64" sinceVersion="4" description="random, one for each start of the site"/>
     <data name="stream" id="1" type="varBytes" description="name of the stream, up to 1,024 bytes of UTF-8"/>
     <data name="report" id="2" type="varBytes" description="role, epochs, position, and the steps of a switchover"/>
   </sbe:message>
@@ -148,4 +152,13 @@
     <data name="name" id="1" type="varBytes" description="of the consumer, 1 to 64 bytes"/>
     <data name="position" id="2" type="varBytes" description="next message, epoch, removal and version vector"/>
   </sbe:message>
+    <sbe:message name="FetchRequest" id="19" sinceVersion="4" description="either end, outside all lanes: requests up to 16 frames for a promotion">
+        <field name="next" id="1" type="uint64" description="first requested sequence"/>
+        <field name="chainHead" id="2" type="Digest" description="head of the receipt chain before it"/>
+        <data name="stream" id="3" type="varBytes" description="name of a reported stream"/>
+    </sbe:message>
+
+    <sbe:message name="FetchPart" id="20" sinceVersion="4" description="either end: the next bytes of the requested sealed frames">
+        <data name="content" id="1" type="varBytes" description="up to 6,224 bytes; empty at the end of the answer"/>
+    </sbe:message>
 </sbe:messageSchema>

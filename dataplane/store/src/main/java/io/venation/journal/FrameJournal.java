@@ -390,19 +390,25 @@ public final class FrameJournal implements AutoCloseable {
 
     /** Makes this site the original of a new epoch, durably. If durable frames are missing, it records a fork. */
     public void lead(final Epoch epoch) throws IOException {
+        lead(epoch, _ -> {});
+    }
+
+    /** Does the same, and makes a further change in the same write of the state. */
+    public void lead(final Epoch epoch, final Consumer<SiteState> change) throws IOException {
         control.peers.resetBeyond(
                 0); // writers of earlier releases would count what the sites have reported to another original
-        enter(control.state().lineage.with(epoch), false);
+        enter(control.state().lineage.with(epoch), false, change);
     }
 
     /** Makes this journal a copy in the epoch of its source, durably. Its frames must be a prefix of the source's. */
     public void follow(final Lineage lineage) throws IOException {
-        enter(lineage, true);
+        enter(lineage, true, _ -> {});
     }
 
-    private void enter(final Lineage lineage, final boolean isCopy) throws IOException {
+    private void enter(final Lineage lineage, final boolean isCopy, final Consumer<SiteState> change)
+            throws IOException {
         force();
-        epochs().enter(lineage, isCopy, content);
+        epochs().enter(lineage, isCopy, content, change);
     }
 
     private JournalEpochs epochs() {

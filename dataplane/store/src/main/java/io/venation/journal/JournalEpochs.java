@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /** Makes and enters the epochs of a journal. One thread, which has its lock and has forced all frames. */
 final class JournalEpochs {
@@ -85,7 +86,9 @@ final class JournalEpochs {
     }
 
     /** Takes a role in the last epoch of a lineage. Records a fork if that epoch replaces frames that the disk has lost. */
-    void enter(final Lineage lineage, final boolean isCopy, final StreamContent content) throws IOException {
+    void enter(
+            final Lineage lineage, final boolean isCopy, final StreamContent content, final Consumer<SiteState> change)
+            throws IOException {
         final SiteState before = control.state();
         final boolean replacesMissing = control.written() < before.end.sequence()
                 && before.lineage.fork(lineage, Epoch::sequence) < before.end.sequence();
@@ -105,6 +108,7 @@ final class JournalEpochs {
                     } else if (isCopy) {
                         state.apply(new Role.Follow());
                     }
+                    change.accept(state);
                 },
                 files);
         control.restore(content);

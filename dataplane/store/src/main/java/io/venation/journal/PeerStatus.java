@@ -34,6 +34,8 @@ public final class PeerStatus {
     /** All processes of a machine read the same time from it. */
     private static final NanoClock CLOCK = SystemNanoClock.INSTANCE;
 
+    private static final long KEY_MASK = -1L << 24;
+
     private static final String CUT = "... (the log has the rest)";
 
     private static final VarHandle LONG = ValueLayout.JAVA_LONG.varHandle();
@@ -136,6 +138,49 @@ public final class PeerStatus {
     /** Returns false if damage or another peer has changed the name in this entry. Look the peer up again then. */
     public boolean isIntact() {
         return nameHash == nameHash(memory, 0);
+    }
+
+    /** Records the identity of the peer, for the link's own classes. A tag is 0 if the peer lacks that part. */
+    public void identify(final long directoryTag, final long keyTag) {
+        set(PeerEntryEncoder.directoryTagEncodingOffset(), directoryTag);
+        set(PeerEntryEncoder.keyTagEncodingOffset(), checkedKey(directoryTag, keyTag));
+    }
+
+    private long checkedKey(final long directoryTag, final long keyTag) {
+        return (keyTag & KEY_MASK) | (mix(mix(nameHash, directoryTag), keyTag & KEY_MASK) & ~KEY_MASK);
+    }
+
+    /** Returns whether the entry has exactly this identity. */
+    public boolean hasIdentity(final long directoryTag, final long keyTag) {
+        return get(PeerEntryEncoder.directoryTagEncodingOffset()) == directoryTag
+                && get(PeerEntryEncoder.keyTagEncodingOffset()) == checkedKey(directoryTag, keyTag);
+    }
+
+    /** Returns false if the identity is damaged, or an earlier release has made the entry. */
+    public boolean isIdentified() {
+        return hasIdentity(
+                get(PeerEntryEncoder.directoryTagEncodingOffset()), get(PeerEntryEncoder.keyTagEncodingOffset()));
+    }
+
+    /** Returns whether the entry has this directory or this key. */
+    public boolean sharesIdentity(final long directoryTag, final long keyTag) {
+        return (directoryTag != 0 && get(PeerEntryEncoder.directoryTagEncodingOffset()) == directoryTag)
+                || (keyTag != 0 && ((get(PeerEntryEncoder.keyTagEncodingOffset()) ^ keyTag) & KEY_MASK) == 0);
+    }
+
+    /** Frees the entry, because the peer has another name now. */
+    public void remove() {
+        memory.fill((byte) 0);
+    }
+
+    /** Returns the frame from which on the peer has received all frames, or 0 if it has not reported that. */
+    public long first() {
+        return get(PeerEntryEncoder.firstEncodingOffset());
+    }
+
+    /** Sets the value of {@link #first()}. */
+    public void first(final long sequence) {
+        set(PeerEntryEncoder.firstEncodingOffset(), sequence);
     }
 
     private void heard() {

@@ -18,6 +18,8 @@ import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.store.StoreException;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +30,7 @@ import java.util.function.Function;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.SystemEpochClock;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the streams of one site, as {@code venation link run} does. It serves each journal at one port, and follows the peers for the
@@ -123,6 +126,7 @@ public final class LinkSite implements Agent, AutoCloseable {
                         FrameJournal.SEGMENT_FRAMES,
                         network.log()),
                 network.peers().entrySet().stream()
+                        .filter(peer -> !isOwnAddress(network, peer.getKey()))
                         .map(peer -> new Site.Peer(
                                 peer.getKey(),
                                 SessionChannel.dialer(context, LinkProtocol.SITE_PROTOCOL, peer.getValue())))
@@ -142,12 +146,32 @@ public final class LinkSite implements Agent, AutoCloseable {
         gate = new AgentGate(context.aeron(), () -> Closing.all(server, site));
     }
 
+    /** A site recognizes its other addresses in the first report. With keys, it would refuse itself before that. */
+    private static boolean isOwnAddress(final Network network, final String peer) {
+        try {
+            final InetSocketAddress own = network.endpoint().address();
+            final InetSocketAddress other = network.peers().get(peer).endpoint().address();
+            final boolean isOwn = own != null
+                    && other != null
+                    && own.getPort() == other.getPort()
+                    && (own.getAddress().isAnyLocalAddress()
+                            ? NetworkInterface.getByInetAddress(other.getAddress()) != null
+                            : own.equals(other));
+            if (isOwn) {
+                network.log().accept(Site.ownAddress(peer));
+            }
+            return isOwn;
+        } catch (final IOException _) { // each attempt to connect reports it
+            return false;
+        }
+    }
+
     /**
      * Makes this site the original of a stream, as {@code venation link promote} does. A site must run on the directory, in any process.
      * The original stops its writer and hands all its frames over. Idempotent.
      *
      * @param isForced if the original is unreachable or refuses, take the stream over without it. This needs no running site.
-     * @return what a forced take-over is known to give up, or an empty text.
+     * @return what a forced take-over is known to give up, or an empty text. SLF4J gets a warning for each site that was not asked, or that cannot follow.
      * @throws IOException if the promotion is refused, or the time is over. A site that has been granted the stream still finishes.
      */
     public static String promote(final Path directory, final boolean isForced, final Duration timeout)
@@ -156,6 +180,9 @@ public final class LinkSite implements Agent, AutoCloseable {
         try (Promotion promotion = new Promotion(directory, isForced, Kernels.select(), SystemEpochClock.INSTANCE)) {
             for (Promotion.Result result = promotion.poll(); ; result = promotion.poll()) {
                 if (result != null) {
+                    result.warnings()
+                            .forEach(warning ->
+                                    LoggerFactory.getLogger(LinkSite.class).warn("{}: {}", directory, warning));
                     return result.missing();
                 }
                 if (System.nanoTime() - startNs >= TimeUnit.NANOSECONDS.convert(timeout)) {

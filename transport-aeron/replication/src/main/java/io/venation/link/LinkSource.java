@@ -107,7 +107,7 @@ public final class LinkSource implements Agent, AutoCloseable {
      * @return the last part of its absolute path.
      */
     public static String streamName(final Path directory) {
-        return String.valueOf(directory.toAbsolutePath().normalize().getFileName());
+        return LinkProtocol.streamName(directory);
     }
 
     @Override

@@ -10,7 +10,7 @@ import io.venation.link.StreamStatus.Lag;
 import io.venation.link.StreamStatus.Peer;
 import io.venation.link.StreamStatus.Relation;
 import io.venation.link.internal.read.MessageSearch;
-import io.venation.link.internal.wire.LinkProtocol;
+import io.venation.link.internal.wire.Dialect;
 import io.venation.message.internal.StreamEnd;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,9 +62,10 @@ final class PeerSurvey implements AutoCloseable {
                     state.epoch().number() == 0
                             || entry.isIn(state.epoch().id())
                             || entry.confirmed() > 0
-                            || (relation == Relation.SOURCE && entry.protocol() < LinkProtocol.EPOCHS_VERSION),
+                            || (relation == Relation.SOURCE
+                                    && !Dialect.of(entry.protocol()).hasEpochs()),
                     alert == null ? "" : alert.text(entry.name(), LinkSource.streamName(directory)),
-                    lacks(entry)));
+                    Dialect.lacks(entry)));
         }
         return List.copyOf(peers);
     }
@@ -75,17 +76,6 @@ final class PeerSurvey implements AutoCloseable {
         }
         final boolean hasFollowed = entry.isStreaming() || entry.confirmed() > 0 || entry.protocol() == 0;
         return !state.role().isCopy() || (hasFollowed && !entry.isSource()) ? Relation.SINK : Relation.NONE;
-    }
-
-    private static String lacks(final PeerStatus entry) {
-        if (entry.protocol() >= LinkProtocol.EPOCHS_VERSION || entry.heardMs() == 0) {
-            return "";
-        }
-        return entry.protocol() == 0
-                ? "an earlier release at this site has made the last connection to " + entry.name()
-                        + ". It neither checks its own state, nor stops after a take-over elsewhere. Start the link with this release"
-                : entry.name()
-                        + " runs an earlier release. It neither checks its own state, nor stops acknowledging for a former original. Update Venation there";
     }
 
     private Lag lag(final long durable) throws IOException {

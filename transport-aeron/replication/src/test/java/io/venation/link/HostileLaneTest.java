@@ -58,7 +58,8 @@ final class HostileLaneTest extends LinkSites {
                 .deduplicates(BooleanType.F)
                 .putName(new byte[] {'h'}, 0, 1)
                 .putStream(stream.getBytes(StandardCharsets.UTF_8), 0, stream.length())
-                .putLineage(new byte[0], 0, 0);
+                .putLineage(new byte[0], 0, 0)
+                .putSite(new byte[0], 0, 0);
     }
 
     private static Consumer<Session> chainRequest(final long sequence) {
@@ -146,7 +147,8 @@ final class HostileLaneTest extends LinkSites {
                 .suite((short) suite)
                 .content(ContentKind.BYTES)
                 .putStream(new byte[] {(byte) stream}, 0, 1)
-                .putLineage(new byte[0], 0, 0);
+                .putLineage(new byte[0], 0, 0)
+                .putSite(new byte[0], 0, 0);
     }
 
     private static Consumer<Session> frame(final long prefix) {

@@ -136,7 +136,8 @@ final class HostileLinkTest {
                 .putStreamId(SegmentHeader.bytes(STREAM), 0, 16)
                 .putName(text, 0, text.length)
                 .putStream(new byte[0], 0, 0)
-                .putLineage(new byte[0], 0, 0);
+                .putLineage(new byte[0], 0, 0)
+                .putSite(new byte[0], 0, 0);
     }
 
     private static void durable(final Session session, final long next) {
@@ -288,7 +289,8 @@ final class HostileLinkTest {
                 .suite((short) Suite.DEFAULT.toByte())
                 .content(ContentKind.BYTES)
                 .putStream(new byte[0], 0, 0)
-                .putLineage(new byte[0], 0, 0);
+                .putLineage(new byte[0], 0, 0)
+                .putSite(new byte[0], 0, 0);
     }
 
     private static Stream<List<Consumer<Session>>> messagesOfSources() {

@@ -86,7 +86,8 @@ class SinkWorkersTest extends LinkSites {
                         real.trust(),
                         null,
                         real.refusedDatagrams(),
-                        handOverCount),
+                        handOverCount,
+                        real.processId()),
                 SessionChannel.dialer(context, sinkProtocol, () -> endpoint),
                 List.of(copies));
     }

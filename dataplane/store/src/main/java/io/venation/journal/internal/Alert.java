@@ -20,7 +20,11 @@ public enum Alert {
     NO_ORIGINAL(7),
 
     /** The retention of the source has deleted frames that this copy lacks. */
-    OVERTAKEN(8);
+    OVERTAKEN(8),
+    /** Two processes have the identity of the site. */
+    DUPLICATE(9),
+    /** The site has begun after frames that still wait for their acknowledgement. */
+    BEGAN_LATE(10);
 
     /** In the control file. */
     public final int code;
@@ -47,6 +51,10 @@ public enum Alert {
                         " is a copy too, and neither site reaches an original. If it is lost or has lost its directory, run `venation link promote --force` at one site";
                     case OVERTAKEN ->
                         " has deleted the next frames of this site. To continue without them, start the link here with --restart";
+                    case DUPLICATE ->
+                        " runs twice: two processes have its name, its key or the id of its directory, and only the first one counts. Stop one, or give it its own --name or key and a new directory";
+                    case BEGAN_LATE ->
+                        " lacks earlier frames that still wait for their acknowledgement, so it does not count. Connect the other sites, or give that site a new directory while this one runs";
                     case OTHER_STREAM -> " has another stream with this name. Give one of the sites a new directory";
                     case NEEDS_REWIND ->
                         " has taken the stream over, and lacks frames of this site. To move them to a separate journal and follow, start the link here with --rewind";

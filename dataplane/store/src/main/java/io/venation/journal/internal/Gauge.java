@@ -22,7 +22,9 @@ public enum Gauge {
     /** What the source of a copy has announced, with a check; see {@link Watermark}. */
     SOURCE_WATERMARK(JournalControlEncoder.sourceWatermarkEncodingOffset()),
     /** Not 0 if a copy needs each change of the watermark at once. */
-    WANTS_WATERMARK(JournalControlEncoder.wantsWatermarkEncodingOffset());
+    WANTS_WATERMARK(JournalControlEncoder.wantsWatermarkEncodingOffset()),
+    /** Changes with the identity of this site, and with the provenance of its frames. */
+    SITE_CHANGES(JournalControlEncoder.siteChangesEncodingOffset());
 
     /** In the file. */
     public final int offset;

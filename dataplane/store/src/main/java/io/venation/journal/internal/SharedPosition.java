@@ -1,12 +1,13 @@
 package io.venation.journal.internal;
 
-import java.io.DataInput;
+import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -19,11 +20,33 @@ import java.util.stream.Collectors;
  * @param generation of the journal at this site. Other sites do not get it.
  * @param versions   a version vector: by the id of each site, the number of its last commit. It keeps the {@value #SITE_LIMIT} highest.
  * @param isRemoved  whether the consumer was removed.
+ * @param origin     of the last commit.
  */
-public record SharedPosition(long next, UUID epochId, long generation, Map<Long, Long> versions, boolean isRemoved) {
+public record SharedPosition(
+        long next, UUID epochId, long generation, Map<Long, Long> versions, boolean isRemoved, Origin origin) {
     public static final int SITE_LIMIT = 64;
 
     private static final long VERSION_LIMIT = Long.MAX_VALUE / 2;
+
+    /**
+     * Tells where a position comes from.
+     *
+     * @param epochNumber    of the epoch in which it was committed; -1 if an earlier release has stored it.
+     * @param first          the lowest position that the consumer has had.
+     * @param isFromOriginal whether an original has sent it, and no site has changed it since.
+     * @param isPermitted    whether each site on its way here may promote the stream.
+     */
+    public record Origin(long epochNumber, long first, boolean isFromOriginal, boolean isPermitted) {}
+
+    /** Creates a position of this site. {@link #lower} gives it the number of its epoch. */
+    public SharedPosition(
+            final long next,
+            final UUID epochId,
+            final long generation,
+            final Map<Long, Long> versions,
+            final boolean isRemoved) {
+        this(next, epochId, generation, versions, isRemoved, new Origin(VERSION_LIMIT, next, false, true));
+    }
 
     public SharedPosition {
         versions = versions.entrySet().stream()
@@ -42,7 +65,18 @@ public record SharedPosition(long next, UUID epochId, long generation, Map<Long,
     /** Returns what remains of this position in the present epoch. Read the generation before the state. */
     public SharedPosition lower(final long presentGeneration, final SiteState state) {
         final long valid = state.lower(epochId, new ReadPosition(next, generation).lower(state));
-        return new SharedPosition(valid, state.epoch().id(), presentGeneration, versions, isRemoved);
+        final long latest = state.epoch().number() - (state.epoch().id().equals(epochId) ? 0 : 1);
+        return new SharedPosition(
+                valid,
+                state.epoch().id(),
+                presentGeneration,
+                versions,
+                isRemoved,
+                new Origin(
+                        Math.min(origin.epochNumber, latest),
+                        Math.min(origin.first, valid),
+                        origin.isFromOriginal,
+                        origin.isPermitted));
     }
 
     /** Returns this position as the commit of a site that supersedes another position, which can be null. */
@@ -50,24 +84,52 @@ public record SharedPosition(long next, UUID epochId, long generation, Map<Long,
         final Map<Long, Long> all = new HashMap<>(former == null ? Map.of() : former.versions);
         // The highest number keeps the site in a full vector.
         all.put(siteId, Math.min(VERSION_LIMIT, all.values().stream().reduce(0L, Math::max) + 1));
-        return withVersions(all);
+        final long first = former == null || former.isRemoved ? next : Math.min(next, former.origin.first);
+        return with(all, new Origin(origin.epochNumber, first, false, true));
     }
 
-    /** Returns the later of two positions in one epoch. If neither is later, returns the lower one that is not removed. */
+    /**
+     * Returns the later of two positions in one epoch. If neither includes the other, the lower one that is not removed wins, unless
+     * the higher one has passed it in a later epoch.
+     */
     public SharedPosition merge(final SharedPosition other) {
         final Map<Long, Long> all = new HashMap<>(versions);
         other.versions.forEach((site, version) -> all.merge(site, version, Math::max));
-        final SharedPosition joined = withVersions(all);
-        final boolean includesOther = joined.versions.equals(versions);
-        if (includesOther != joined.versions.equals(other.versions)) {
+        final Map<Long, Long> joined = with(all, origin).versions;
+        final boolean includesOther = joined.equals(versions);
+        if (includesOther != joined.equals(other.versions)) {
             return includesOther ? this : other;
         }
-        final boolean isLower = isRemoved == other.isRemoved ? next <= other.next : other.isRemoved;
-        return isLower ? joined : other.withVersions(all);
+        final boolean wins = isRemoved == other.isRemoved
+                ? hasPassed(other) || (next <= other.next && !other.hasPassed(this))
+                : other.isRemoved;
+        final SharedPosition winner = wins ? this : other;
+        final boolean isEqual = next == other.next && isRemoved == other.isRemoved;
+        final BinaryOperator<Boolean> combine = isEqual && includesOther ? Boolean::logicalOr : Boolean::logicalAnd;
+        return winner.with(
+                joined,
+                new Origin(
+                        Math.max(origin.epochNumber, other.origin.epochNumber),
+                        isEqual ? Math.min(origin.first, other.origin.first) : winner.origin.first,
+                        combine.apply(origin.isFromOriginal, other.origin.isFromOriginal),
+                        combine.apply(origin.isPermitted, other.origin.isPermitted)));
     }
 
-    private SharedPosition withVersions(final Map<Long, Long> all) {
-        return new SharedPosition(next, epochId, generation, all, isRemoved);
+    /** A consumer that has begun after the other position would skip the messages between them. */
+    private boolean hasPassed(final SharedPosition other) {
+        return other.origin.epochNumber >= 0
+                && origin.epochNumber > other.origin.epochNumber
+                && origin.first <= other.next
+                && other.next < next;
+    }
+
+    /** Returns this position after it has passed a site. */
+    public SharedPosition via(final boolean isFromOriginal, final boolean isPermitted) {
+        return with(versions, new Origin(origin.epochNumber, origin.first, isFromOriginal, isPermitted));
+    }
+
+    private SharedPosition with(final Map<Long, Long> all, final Origin newOrigin) {
+        return new SharedPosition(next, epochId, generation, all, isRemoved, newOrigin);
     }
 
     /** Writes all fields except the generation. */
@@ -80,10 +142,15 @@ public record SharedPosition(long next, UUID epochId, long generation, Map<Long,
             out.writeLong(version.getKey());
             out.writeLong(version.getValue());
         }
+        out.writeBoolean(true); // an earlier release ends here, or continues with zeroes
+        out.writeLong(origin.epochNumber + 1);
+        out.writeLong(origin.first);
+        out.writeBoolean(origin.isFromOriginal);
+        out.writeBoolean(origin.isPermitted);
     }
 
     /** Reads a position, which can come from another site. */
-    public static SharedPosition read(final DataInput in, final long generation) throws IOException {
+    public static SharedPosition read(final DataInputStream in, final long generation) throws IOException {
         final long next = Fields.readCount(in, Long.MAX_VALUE);
         final UUID epochId = Fields.readId(in);
         final boolean isRemoved = in.readBoolean();
@@ -91,6 +158,13 @@ public record SharedPosition(long next, UUID epochId, long generation, Map<Long,
         for (int count = in.readUnsignedByte(); count > 0; count--) {
             versions.put(in.readLong(), Fields.readCount(in, VERSION_LIMIT));
         }
-        return new SharedPosition(next, epochId, generation, versions, isRemoved);
+        final Origin origin = in.read() > 0
+                ? new Origin(
+                        Fields.readCount(in, Long.MAX_VALUE) - 1,
+                        Fields.readCount(in, next),
+                        in.readBoolean(),
+                        in.readBoolean())
+                : new Origin(-1, next, false, true);
+        return new SharedPosition(next, epochId, generation, versions, isRemoved, origin);
     }
 }

@@ -27,6 +27,22 @@ public final class Watermark {
         return hasOwnSites(state) && state.requiredSites <= 1 ? ALL : limit(control, state);
     }
 
+    /**
+     * Returns the first frame for which a writer can still wait. A site counts only if it has received all frames from there on.
+     * An original that is alone still has writers that wait.
+     */
+    public static long firstAwaited(final JournalControl control) {
+        final SiteState state = control.state();
+        if (!hasOwnSites(state)) {
+            return ALL;
+        }
+        return isAlone(state) && state.requiredSites > 0
+                ? Math.max(
+                        state.epoch().sequence(),
+                        control.replicated(state.requiredSites, state.epoch().id()))
+                : of(control);
+    }
+
     private static boolean hasOwnSites(final SiteState state) {
         return !state.role().isCopy() || state.role().grant() != null;
     }

@@ -21,6 +21,7 @@ import org.agrona.concurrent.NanoClock;
  * @param totals            null if frames are not counted.
  * @param refusedDatagrams returns how many datagrams the driver has dropped.
  * @param handOverCount    a sink passes runs with at least so many frames to its workers; {@link #NEVER} without spare cores.
+ * @param processId        random. It tells this end of a link from its clones, and from its earlier starts.
  */
 public record Environment(
         FrameKernels kernels,
@@ -31,7 +32,8 @@ public record Environment(
         Trust trust,
         StreamTotals totals,
         LongSupplier refusedDatagrams,
-        int handOverCount) {
+        int handOverCount,
+        long processId) {
     public static final int NEVER = Integer.MAX_VALUE;
 
     public boolean hasSpareCores() {

@@ -120,6 +120,7 @@ public final class LinkStatusText {
         final SiteStatus connection = peer.connection();
         final Map<String, Object> site = new LinkedHashMap<>();
         site.put("name", connection.name());
+        site.put("first", peer.entry().first());
         site.put("durable", peer.durable());
         site.put("heard_ms", peer.entry().heardMs());
         site.put("error", orNull(peer.entry().failure()));

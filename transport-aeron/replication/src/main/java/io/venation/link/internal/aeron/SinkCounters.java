@@ -6,6 +6,7 @@ import io.venation.aeron.SubscriptionCounters;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.PeerStatus;
 import io.venation.link.LinkSource;
+import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.source.SourceStream;
 import java.io.IOException;
 import java.util.HashMap;
@@ -43,8 +44,10 @@ final class SinkCounters implements AutoCloseable {
     void update(final List<SourceStream> streams) throws IOException {
         final Map<String, long[]> values = new HashMap<>();
         for (final SourceStream stream : streams) {
-            for (final Map.Entry<String, PeerStatus> site : stream.sites().entrySet()) {
-                add(values.computeIfAbsent(site.getKey(), _ -> noValues()), stream, site.getValue());
+            for (final Peer site : stream.sites()) {
+                if (site.hasEntry()) {
+                    add(values.computeIfAbsent(site.name, _ -> noValues()), stream, site.entry());
+                }
             }
         }
         for (final String sink : List.copyOf(sinks.keySet())) {

@@ -4,6 +4,7 @@ import io.venation.aeron.EmbeddedDriver;
 import io.venation.link.internal.Environment;
 import io.venation.security.KeyDirectory;
 import io.venation.session.SessionContext;
+import java.util.UUID;
 import org.agrona.concurrent.SystemEpochClock;
 
 /** Creates the environment of a link that runs on real threads and clocks. */
@@ -29,6 +30,7 @@ public final class Threads {
                 new KeyTrust(keys),
                 context.totals(),
                 () -> EmbeddedDriver.refusedDatagrams(context.aeron()),
-                Runtime.getRuntime().availableProcessors() < LEAST_CORE_COUNT ? Environment.NEVER : HAND_OVER_COUNT);
+                Runtime.getRuntime().availableProcessors() < LEAST_CORE_COUNT ? Environment.NEVER : HAND_OVER_COUNT,
+                UUID.randomUUID().getLeastSignificantBits());
     }
 }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Queue;
+import java.util.UUID;
 import org.agrona.concurrent.AgentTerminationException;
 
 /** A simulated process. Its threads take turns, and it can be killed within any of its disk operations. */
@@ -78,7 +79,8 @@ abstract class Program implements Trust {
                 this,
                 null,
                 () -> 0,
-                world.hasSpareCores ? 1 : Environment.NEVER);
+                world.hasSpareCores ? 1 : Environment.NEVER,
+                UUID.randomUUID().getLeastSignificantBits());
     }
 
     @Override

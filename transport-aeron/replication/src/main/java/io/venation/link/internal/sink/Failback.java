@@ -3,26 +3,23 @@ package io.venation.link.internal.sink;
 import io.venation.codec.link.BooleanType;
 import io.venation.codec.link.ChainReplyDecoder;
 import io.venation.codec.link.ChainRequestEncoder;
-import io.venation.codec.link.FollowReplyDecoder;
-import io.venation.codec.link.TakeOverRecordDecoder;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalFork;
 import io.venation.journal.JournalReader;
 import io.venation.journal.JournalRepair;
-import io.venation.journal.TakeOver;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
 import io.venation.link.LinkSink;
+import io.venation.link.internal.wire.FollowReply;
 import io.venation.link.internal.wire.LinkProtocol;
+import io.venation.link.internal.wire.Provenance;
 import io.venation.receipt.Digest;
 import io.venation.session.SessionException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -33,20 +30,17 @@ import java.util.stream.Stream;
  *
  * <p>One thread: that of the {@link LinkSink}.
  */
-public final class Failback {
+final class Failback {
     private static final long NONE = -1;
 
     private final SinkLane lane;
     private final SinkStream stream;
     private final FrameKernels kernels;
-    /** The records of a source that knows no epochs, oldest first. */
-    private final List<TakeOver> takeOvers = new ArrayList<>();
+    private final FollowReply reply;
 
-    /** Of the source; null before its reply, and if it is too old to record take-overs. */
-    private Lineage lineage;
+    /** Of the source; null if it is too old to record take-overs. */
+    private final Lineage lineage;
 
-    private long sourceDurable;
-    private boolean isSearching;
     /** The heads before this frame are equal, or a site lacks its head. */
     private long low;
 
@@ -59,37 +53,12 @@ public final class Failback {
 
     private long requested = NONE;
 
-    Failback(final SinkLane lane, final SinkStream stream, final FrameKernels kernels) {
+    Failback(final SinkLane lane, final SinkStream stream, final FollowReply reply, final FrameKernels kernels) {
+        this.reply = reply;
+        lineage = reply.lineage();
         this.lane = lane;
         this.stream = stream;
         this.kernels = kernels;
-    }
-
-    void onTakeOver(final TakeOverRecordDecoder message) {
-
-        if (takeOvers.size() == 2 * LinkProtocol.TAKE_OVER_LIMIT) { // new ones can follow those at the start
-            throw LinkProtocol.violation("the source reports too many take-overs");
-        }
-        takeOvers.add(new TakeOver(
-                LinkProtocol.id(message::getTakeOverId),
-                LinkProtocol.position(message.sequence()),
-                LinkProtocol.digest(message::getChainHead)));
-        if (lineage != null) {
-            throw new SessionException("the source has entered another epoch");
-        }
-    }
-
-    /** Takes the epochs of the source from its reply, or else from its records. */
-    void onReply(final FollowReplyDecoder reply) {
-        if (lane.hasOldPeer()) {
-            return;
-        }
-        sourceDurable = LinkProtocol.position(reply.durable());
-        lineage = lane.hasEpochs() ? LinkProtocol.lineage(reply.lineageLength(), reply::getLineage) : null;
-        if (lineage == null) {
-            lineage = Lineage.of(LinkProtocol.id(reply::getStreamId));
-            takeOvers.forEach(takeOver -> lineage = lineage.with(takeOver));
-        }
     }
 
     /** Returns the id of the source's epoch, or null. */
@@ -113,7 +82,7 @@ public final class Failback {
     }
 
     /** Enters the source's epoch durably, or throws. The frames of this journal are a prefix of the source's. */
-    void follow(final boolean isSourceOriginal) throws IOException {
+    void follow() throws IOException {
         if (lineage == null) {
             return;
         }
@@ -127,7 +96,7 @@ public final class Failback {
         }
         requireAdmitted();
         // An earlier release does not record each take-over, so its epochs can only seem to conflict.
-        final boolean isCertain = lane.hasEpochs()
+        final boolean isCertain = lane.dialect().hasEpochs()
                 && (state.role().fence() != null
                         || state.lineage.beyond(lineage).stream()
                                 .anyMatch(epoch -> epoch.cause() != Epoch.Cause.OLD_TAKE_OVER));
@@ -144,38 +113,43 @@ public final class Failback {
         if (relation == Lineage.Relation.SAME && !state.role().isCopy()) {
             // The source can serve this very directory, so only a new frame makes it a copy.
             stream.heals(stream.heals()
-                    || (!isSourceOriginal && journal.next() < journal.control().expectedEnd()));
+                    || (!reply.isOriginal()
+                            && journal.next() < journal.control().expectedEnd()));
         } else if (relation != Lineage.Relation.SAME || !state.role().isCopy() || !state.isSettled) {
             journal.follow(lineage);
         }
     }
 
-    private void requireAdmitted() {
-        if (!stream.admits(lineage)) {
+    private void requireAdmitted() throws IOException {
+        if (!stream.admits(reply)) {
             throw stream.giveUp(
                     lane.origin() + " is in epoch " + lineage.last().text() + ", which this site does not follow");
         }
+        stream.peers()
+                .own
+                .expect(
+                        lane.provenance(),
+                        stream.journal().control().state().epoch().id().equals(epochId()));
     }
 
     /** Starts the search, after the source has refused the history of this journal. */
-    public void begin(final FollowReplyDecoder reply) throws IOException {
+    void begin() throws IOException {
         final FrameJournal journal = stream.journal();
-        if (!LinkProtocol.id(reply::getStreamId)
-                .equals(journal.control().header().streamId())) {
+        if (!reply.streamId().equals(journal.control().header().streamId())) {
             throw refusal("it belongs to another stream", "To copy the source, choose a new directory");
         }
-        if (lane.hasOldPeer()) {
+        if (!lane.dialect().hasLanes()) {
             throw refusal(
                     "both have been written to",
                     "Choose a new directory, or update Venation at the source to find the first frame that differs");
         }
-        low = Math.max(journal.control().first(), LinkProtocol.position(reply.first())) - 1;
-        high = Math.min(journal.next(), LinkProtocol.position(reply.durable())) + 1;
-        isSearching = true;
+        low = Math.max(journal.control().first(), reply.first()) - 1;
+        high = Math.min(journal.next(), reply.durable()) + 1;
+
         likelyFork = lineage == null ? NONE : journal.control().state().lineage.fork(lineage, Epoch::sequence);
         if (likelyFork > low
                 && likelyFork < Math.min(high, journal.next())
-                && lane.hasEpochs()
+                && lane.dialect().hasEpochs()
                 && reachesStartOfEpoch()) {
             low = likelyFork;
             isLowEqual = true;
@@ -195,10 +169,6 @@ public final class Failback {
         }
     }
 
-    boolean isSearching() {
-        return isSearching;
-    }
-
     /** Sends the next request, and returns the work done. Ends the lane after the search. */
     int search() throws IOException {
         if (high - low <= 1) {
@@ -213,20 +183,20 @@ public final class Failback {
         return 1;
     }
 
-    void onChainHead(final ChainReplyDecoder reply) throws IOException {
-        if (requested == NONE || reply.sequence() != requested) {
+    void onChainHead(final ChainReplyDecoder answer) throws IOException {
+        if (requested == NONE || answer.sequence() != requested) {
             throw LinkProtocol.violation("the source sends a chain head that was not requested");
         }
         try (JournalReader reader =
                 new JournalReader(stream.directory, stream.journal().control(), kernels)) {
-            final Digest own = reply.isKept() == BooleanType.T ? reader.chainHead(requested) : null;
+            final Digest own = answer.isKept() == BooleanType.T ? reader.chainHead(requested) : null;
             final boolean isDamaged = own == null
-                    && reply.isKept() == BooleanType.T
+                    && answer.isKept() == BooleanType.T
                     && !reader.isInGap(requested - 1)
                     && relation() != Lineage.Relation.SAME;
             if (isDamaged) { // the source may lack the frames that a repair needs, so the rewind must remove the damage
                 high = requested;
-            } else if (own == null || own.equals(LinkProtocol.digest(reply::getChainHead))) {
+            } else if (own == null || own.equals(LinkProtocol.digest(answer::getChainHead))) {
                 low = requested;
                 isLowEqual = own != null;
             } else {
@@ -238,9 +208,9 @@ public final class Failback {
 
     private SessionException conclude() throws IOException {
         if (!isLowEqual
-                && lane.hasEpochs()
+                && lane.dialect().hasEpochs()
                 && relation() == Lineage.Relation.SAME
-                && sourceDurable < stream.journal().next()) {
+                && reply.durable() < stream.journal().next()) {
             return new SessionException(lane.origin() + " lacks frames that this site has");
         }
         if (!isLowEqual) {
@@ -255,14 +225,25 @@ public final class Failback {
         }
         final Lineage.Relation relation = relation();
         final long epochFork = stream.journal().control().state().lineage.fork(lineage, Epoch::sequence);
-        if (lane.hasEpochs() && relation != Lineage.Relation.OLDER && fork == sourceDurable && fork < epochFork) {
+        if (lane.dialect().hasEpochs()
+                && relation != Lineage.Relation.OLDER
+                && fork == reply.durable()
+                && fork < epochFork) {
             return new SessionException(lane.origin() + " lacks " + framesFrom(fork)
                     + ", which this site has. If it has lost them for good, fail over to this site");
         }
-        if (relation == Lineage.Relation.SAME ? !isDamagedCopy(fork) : relation == Lineage.Relation.OLDER) {
+        if (relation == Lineage.Relation.SAME
+                ? !isDamagedCopy(fork) && !isForeign(fork)
+                : relation == Lineage.Relation.OLDER) {
             return refusal(difference(fork), remedyWithoutRewind(relation));
         }
         return rewind(fork);
+    }
+
+    /** Returns whether the frames from a fork on have come from a site that may not write them, and the source is more trustworthy. */
+    private boolean isForeign(final long fork) throws IOException {
+        final Provenance own = stream.peers().own.provenance();
+        return own.end() <= fork && reply.isOriginal() && lane.provenance().end() > fork;
     }
 
     private String remedyWithoutRewind(final Lineage.Relation relation) {
@@ -280,7 +261,7 @@ public final class Failback {
         final JournalControl control = stream.journal().control();
         try (JournalRepair repair = new JournalRepair(stream.directory, control, kernels)) {
             return control.isCopy()
-                    && lane.hasEpochs()
+                    && lane.dialect().hasEpochs()
                     && (repair.find(fork) == 0
                             || precedesOlderFile(fork, control, repair)
                             || JournalFork.list(stream.directory).stream()
@@ -298,7 +279,8 @@ public final class Failback {
     /** Throws if the source skips frames, so that it has not compared those of an epoch that has ended earlier. */
     void requireNoFork() throws IOException {
         final JournalControl control = stream.journal().control();
-        final long fork = lane.hasEpochs() ? control.state().lineage.fork(lineage, Epoch::sequence) : Long.MAX_VALUE;
+        final long fork =
+                lane.dialect().hasEpochs() ? control.state().lineage.fork(lineage, Epoch::sequence) : Long.MAX_VALUE;
         if (fork < stream.journal().next()
                 && control.first() < stream.journal().next()
                 && relation() != Lineage.Relation.OLDER) {
@@ -320,7 +302,7 @@ public final class Failback {
     }
 
     /** Rewinds if that is allowed, and returns the reason why the lane ends. */
-    private SessionException rewind(final long fork) {
+    private SessionException rewind(final long fork) throws IOException {
         final String frames = framesFrom(fork);
         requireAdmitted();
         stream.needsRewind = !stream.mayRewind();

@@ -52,6 +52,9 @@ public final class Sink implements AutoCloseable {
 
     private Consumer<Exception> onStop = _ -> {};
 
+    /** The name of the source in its last report, or null. */
+    private String peer;
+
     private long connectedMs;
     private long checkedNs;
     private long retainedNs;
@@ -129,6 +132,10 @@ public final class Sink implements AutoCloseable {
         return link == null || link.channel().isEnded() ? null : link.reports;
     }
 
+    public String peer() {
+        return peer;
+    }
+
     /** Returns whether the source is connected, and too old for reports. */
     public boolean lacksReports() {
         return link != null && link.lacksReports();
@@ -168,6 +175,7 @@ public final class Sink implements AutoCloseable {
             return retry.tryStart(nowNs) ? connect() : stored;
         }
         final int work = stored + link.channel().doWork();
+        peer = link.reports == null || link.reports.peer() == null ? peer : link.reports.peer();
         if (link.channel().isEnded()) {
             final String reason = link.reason();
             disconnect();

@@ -2,7 +2,6 @@ package io.venation.link.internal.sink;
 
 import io.venation.codec.link.BatchDecoder;
 import io.venation.codec.link.BeatDecoder;
-import io.venation.codec.link.BooleanType;
 import io.venation.codec.link.ChainReplyDecoder;
 import io.venation.codec.link.ConsumerPositionDecoder;
 import io.venation.codec.link.ContentDecoder;
@@ -22,17 +21,24 @@ import io.venation.journal.PeerStatus;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.StreamContent;
 import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.Fields;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.LinkSink;
 import io.venation.link.StallCause;
 import io.venation.link.internal.Environment;
+import io.venation.link.internal.peer.OwnSite;
+import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.proof.HeadExchange;
 import io.venation.link.internal.wire.ConsumerExchange;
+import io.venation.link.internal.wire.FollowReply;
 import io.venation.link.internal.wire.Lane;
 import io.venation.link.internal.wire.LinkProtocol;
+import io.venation.link.internal.wire.Provenance;
 import io.venation.link.internal.wire.RepairExchange;
+import io.venation.link.internal.wire.SiteFacts;
 import io.venation.link.internal.wire.StallWatch;
+import io.venation.link.internal.wire.TakeOverRecords;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
@@ -58,18 +64,39 @@ final class SinkLane extends Lane {
     /** During a backlog, frames wait at most this long for a full run, and again for a force. */
     private static final long BACKLOG_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    private enum State {
+        /** The reply has not arrived. The source can first ask for a repair. */
+        REQUESTED,
+        /** The source has another history, and the lane searches for the first frame that differs. */
+        SEARCHING,
+        /** The journal follows the source, which has not named the content of its frames yet. */
+        ACCEPTED,
+        STREAMING
+    }
+
     final SinkStream stream;
 
     private final SinkSession sink;
     private final Environment env;
-    private final Failback failback;
+    private final TakeOverRecords takeOvers = new TakeOverRecords();
     private final BeatDecoder beat = new BeatDecoder();
     private final BatchDecoder batch = new BatchDecoder();
     private final DurableEncoder durable = new DurableEncoder();
     private final byte[] digest = new byte[ReceiptLayout.DIGEST_LENGTH];
 
-    /** The source's name for the stream; null before its reply. */
+    private State state = State.REQUESTED;
+
+    /** Whether the request has allowed a gap. */
+    private boolean restarts;
+
+    // from the reply on
     private String name;
+    private FollowReply reply;
+    private Failback failback;
+    private Peer source;
+
+    /** Whether the source may repair frames for which no proof is left. */
+    private boolean isTrusted;
 
     private FrameVerifier verifier;
     /** Null if the source sends all frames in full. */
@@ -79,12 +106,9 @@ final class SinkLane extends Lane {
     /** Null if the session uses no keys, and before the source sends frames. */
     private HeadExchange heads;
 
-    /** Null until the source sends frames. */
-    private PeerStatus status;
-
     private ConsumerExchange consumers;
     private StallWatch watch;
-    private boolean knowsContent;
+
     private long firstSequence;
 
     /** End of the frames that the source has announced. */
@@ -109,7 +133,6 @@ final class SinkLane extends Lane {
         env = sink.env;
         backlogRunNs = env.clock().nanoTime();
         backlogForceNs = backlogRunNs;
-        failback = new Failback(this, stream, env.kernels());
     }
 
     private FrameJournal journal() {
@@ -123,7 +146,7 @@ final class SinkLane extends Lane {
 
     /** Describes the stream and its source, for the user. */
     String origin() {
-        return (hasOldPeer() ? "the only stream" : "the stream " + name) + " of "
+        return (!dialect().hasLanes() ? "the only stream" : "the stream " + name) + " of "
                 + channel().peer();
     }
 
@@ -143,11 +166,17 @@ final class SinkLane extends Lane {
         final byte[] streamName = LinkProtocol.bytes(stream.name);
         final byte[] lineage =
                 LinkProtocol.bytes(journal == null ? null : journal.control().state().lineage);
+        final SiteFacts facts = stream.facts();
+        final byte[] site = Fields.encode(facts::write);
+        final byte[] vouchedHead = vouchedHead(facts.provenance().end()).toBytes();
+        restarts = stream.restarts();
         begin(new FollowRequestEncoder())
+                .process(env.processId())
+                .putVouchedHead(vouchedHead, 0, vouchedHead.length)
                 .next(journal == null ? 0 : journal.next())
                 .putChainHead(digest, 0, digest.length)
                 .isEmpty(LinkProtocol.flag(journal == null))
-                .restarts(LinkProtocol.flag(restarts()))
+                .restarts(LinkProtocol.flag(restarts))
                 .deduplicates(LinkProtocol.flag(stream.deduplicates()))
                 .isOriginal(
                         LinkProtocol.flag(journal != null && !journal.control().isCopy()))
@@ -156,18 +185,31 @@ final class SinkLane extends Lane {
                 .putStreamId(streamId, 0, streamId.length)
                 .putName(ownName, 0, ownName.length)
                 .putStream(streamName, 0, streamName.length)
-                .putLineage(lineage, 0, lineage.length);
+                .putLineage(lineage, 0, lineage.length)
+                .putSite(site, 0, site.length);
         send();
     }
 
-    /** A copy that has lost all its frames continues as a new one does. */
-    private boolean restarts() {
-        final FrameJournal journal = journal();
-        return stream.options.restarts()
-                || (journal != null
-                        && journal.control().isCopy()
-                        && journal.next() == journal.control().first()
-                        && journal.next() < journal.control().expectedEnd());
+    /** Returns the chain head after the frames for which the journal vouches, if others follow them. */
+    private Digest vouchedHead(final long end) throws IOException {
+        if (journal() == null
+                || end < journal().control().first()
+                || end >= journal().next()) {
+            return SegmentHeader.NO_HEAD;
+        }
+        try (JournalReader reader =
+                new JournalReader(stream.directory, journal().control(), env.kernels())) {
+            return Objects.requireNonNullElse(reader.chainHead(end), SegmentHeader.NO_HEAD);
+        }
+    }
+
+    private boolean follows() {
+        return state == State.ACCEPTED || state == State.STREAMING;
+    }
+
+    /** Returns the provenance that the frames of the source have here. */
+    Provenance provenance() {
+        return source.provenance(reply.site(), reply.isOriginal());
     }
 
     @Override
@@ -189,7 +231,7 @@ final class SinkLane extends Lane {
                         .wrap(buffer, offset, length, version)
                         .content());
             case BatchDecoder.TEMPLATE_ID -> {
-                if (repeats == null || !knowsContent) {
+                if (repeats == null || state != State.STREAMING) {
                     throw LinkProtocol.violation("the source announces frames that were not requested");
                 }
                 repeats.begin(batch.wrap(buffer, offset, length, version));
@@ -198,21 +240,29 @@ final class SinkLane extends Lane {
                 sourceDurable = LinkProtocol.position(
                         beat.wrap(buffer, offset, length, version).durable());
                 sourceMessageCount = Math.max(PeerStatus.UNKNOWN, beat.messageCount());
-                if (status != null) {
-                    onWatermark(hasEpochs() ? beat.watermark() : Watermark.ALL);
+                if (follows()) {
+                    onWatermark(dialect().watermark(beat));
                 }
                 heard();
                 beatTimeNs = beat.timeNs();
             }
             case ConsumerPositionDecoder.TEMPLATE_ID -> {
-                if (consumers != null) {
-                    consumers.onMessage(header, buffer, offset, true);
+                if (follows()) {
+                    consumers.onMessage(header, buffer, offset, source.mayPromote());
                 }
             }
-            case TakeOverRecordDecoder.TEMPLATE_ID ->
-                failback.onTakeOver(new TakeOverRecordDecoder().wrap(buffer, offset, length, version));
-            case ChainReplyDecoder.TEMPLATE_ID ->
+            case TakeOverRecordDecoder.TEMPLATE_ID -> {
+                takeOvers.onMessage(new TakeOverRecordDecoder().wrap(buffer, offset, length, version));
+                if (state != State.REQUESTED) {
+                    throw new SessionException("the source has entered another epoch");
+                }
+            }
+            case ChainReplyDecoder.TEMPLATE_ID -> {
+                if (state != State.SEARCHING) {
+                    throw LinkProtocol.violation("the source sends a chain head that was not requested");
+                }
                 failback.onChainHead(new ChainReplyDecoder().wrap(buffer, offset, length, version));
+            }
             default -> {
                 if ((repair == null || !repair.onMessage(header, buffer, offset))
                         && (heads == null || !heads.onMessage(header, buffer, offset))) {
@@ -223,11 +273,9 @@ final class SinkLane extends Lane {
     }
 
     private void heard() {
-        if (status != null) {
-            if (!status.isIntact()) {
-                status = sourceStatus();
-            }
-            status.streaming(true); // a source that starts on this journal marks all peers as unreachable
+        if (follows()) {
+
+            source.entry().streaming(true); // a source that starts on this journal marks all peers as unreachable
             announce(env.epochClock().time());
         }
     }
@@ -245,7 +293,7 @@ final class SinkLane extends Lane {
 
     private void announce(final long nowMs) {
         if (!stream.heals()) { // an original shows what its peers have confirmed
-            status.announce(sourceDurable, sourceMessageCount, nowMs);
+            source.entry().announce(sourceDurable, sourceMessageCount, nowMs);
         }
     }
 
@@ -255,52 +303,55 @@ final class SinkLane extends Lane {
     }
 
     private void onContent(final ContentKind kind) throws IOException {
-        if (status == null || knowsContent) {
+        if (state != State.ACCEPTED) {
             throw LinkProtocol.violation("the source names the content at the wrong time");
         }
         journal().declare(LinkProtocol.content(kind));
-        knowsContent = true;
+        state = State.STREAMING;
     }
 
-    private void onReply(final FollowReplyDecoder reply) throws IOException {
-        if (name != null) {
+    private void onReply(final FollowReplyDecoder message) throws IOException {
+        if (state != State.REQUESTED) {
             throw LinkProtocol.violation("second reply of the source");
         }
-        final String text = hasOldPeer() ? stream.name : LinkProtocol.text(reply.streamLength(), reply::getStream);
+        final String text = dialect().stream(message, stream.name);
         name = PrintableText.of(text);
-        if (reply.result() == FollowResult.NO_STREAM) {
+        if (message.result() == FollowResult.NO_STREAM) {
             throw noStream(name);
         }
         if (!stream.name.isEmpty() && !stream.name.equals(text)) {
             throw LinkProtocol.violation("the source sends the stream " + name + ", which was not requested");
         }
-        if (journal() == null && reply.result() != FollowResult.STREAMING) {
-            throw LinkProtocol.violation("the source refuses an empty journal");
+        reply = dialect().reply(message, channel(), takeOvers);
+        if (journal() == null) {
+            create();
         }
-        failback.onReply(reply);
+        source = stream.source(sink.peerName(), text);
+        failback = new Failback(this, stream, reply, env.kernels());
+        sourceDurable = Math.max(reply.next(), reply.durable());
+        sourceMessageCount = reply.messageCount();
         switch (reply.result()) {
             case STREAMING -> {
-                position(reply);
-                sourceDurable = hasOldPeer()
-                        ? journal().next()
-                        : Math.max(journal().next(), LinkProtocol.position(reply.durable()));
-                sourceMessageCount = Math.max(PeerStatus.UNKNOWN, reply.messageCount());
+                position();
                 follow();
                 onWatermark(0); // frames can overtake the first beat
             }
             case OTHER_HISTORY -> {
                 repair.close();
                 repair = null;
-                failback.begin(reply);
+                failback.begin();
+                state = State.SEARCHING;
             }
             case NOT_KEPT -> {
-                final PeerStatus source = sourceStatus(); // a take-over must name what this site lacks
-                source.announce(
-                        Math.max(LinkProtocol.position(reply.next()), hasOldPeer() ? 0 : reply.durable()),
-                        Math.max(PeerStatus.UNKNOWN, reply.messageCount()),
-                        env.epochClock().time());
-                source.met(channel().version(), failback.epochId());
-                source.alert(Alert.OVERTAKEN);
+                // A take-over must name what this site lacks.
+                source.entry()
+                        .announce(
+                                sourceDurable,
+                                sourceMessageCount,
+                                env.epochClock().time());
+                source.entry().met(dialect().version, failback.epochId());
+                source.entry().alert(Alert.OVERTAKEN);
+                stream.keptFrom = reply.next();
                 throw stream.giveUp(origin() + " no longer has the frames from "
                         + journal().next() + " to " + (reply.next() - 1) + ". To continue without them, add --restart");
             }
@@ -318,45 +369,44 @@ final class SinkLane extends Lane {
         return journal() == null ? stream.giveUp(reason) : new SessionException(reason); // a former stream can return
     }
 
-    /** Prepares the journal for the first frame that the source will send. */
-    private void position(final FollowReplyDecoder reply) throws IOException {
-        final StreamContent content = hasOldPeer() ? StreamContent.BYTES : LinkProtocol.content(reply.content());
-        final Digest head = LinkProtocol.digest(reply::getChainHead);
-        final long next = reply.next();
-        if (journal() == null) {
-            if (hasOldPeer() && !stream.name.isEmpty()) {
-                throw stream.giveUp(
-                        channel().peer()
-                                + " is an older release, which does not name its only stream. To copy that stream, omit --stream");
-            }
-            stream.create(new SegmentHeader(
-                    LinkProtocol.id(reply::getStreamId), suite(reply), (int) reply.segmentFrames(), next, head));
-            openRepair();
+    private void create() throws IOException {
+        if (reply.result() != FollowResult.STREAMING) {
+            throw LinkProtocol.violation("the source refuses an empty journal");
         }
-        if (next != journal().next()) {
-            failback.requireNoFork();
-        }
-        failback.follow(hasEpochs() && reply.isOriginal() == BooleanType.T);
-        if (!journal().control().isContentDecided()) {
-            journal().declare(content);
-        }
-        if (next != journal().next()) {
-            restart(next, head);
-        }
-    }
-
-    private Suite suite(final FollowReplyDecoder reply) {
-        if (hasOldPeer()) {
-            return channel().peerSuite();
+        if (!dialect().hasLanes() && !stream.name.isEmpty()) {
+            throw stream.giveUp(channel().peer()
+                    + " is an older release, which does not name its only stream. To copy that stream, omit --stream");
         }
         if (!Suite.isByte(reply.suite())) {
             throw new SessionException(origin() + " has the unknown suite " + reply.suite() + ". Update Venation here");
         }
-        return Suite.ofByte(reply.suite());
+        stream.create(new SegmentHeader(
+                reply.streamId(), Suite.ofByte(reply.suite()), reply.segmentFrames(), reply.next(), reply.chainHead()));
+        openRepair();
+    }
+
+    /** Prepares the journal for the first frame that the source will send. */
+    private void position() throws IOException {
+        if (reply.next() != journal().next()) {
+            failback.requireNoFork();
+        }
+        failback.follow();
+        final OwnSite own = stream.peers().own;
+        own.follow(provenance(), reply.isOriginal() ? source : null);
+        // A repair without a proof must not change frames for which this site vouches.
+        isTrusted = dialect().hasEpochs()
+                && own.provenance().end()
+                        <= Math.max(provenance().end(), journal().control().first());
+        if (!journal().control().isContentDecided()) {
+            journal().declare(reply.content());
+        }
+        if (reply.next() != journal().next()) {
+            restart(reply.next(), reply.chainHead());
+        }
     }
 
     private void restart(final long next, final Digest head) throws IOException {
-        if (!restarts() || next < journal().next()) {
+        if (!restarts || next < journal().next()) {
             throw new SessionException(
                     FailureCode.PROTOCOL_VIOLATION,
                     "the source continues at " + next + ", not at " + journal().next());
@@ -376,15 +426,21 @@ final class SinkLane extends Lane {
         if (stream.signer() != null) {
             heads = new HeadExchange(this, stream.directory, control, stream.signer(), env.keys(), firstSequence);
         }
-        consumers = new ConsumerExchange(this, env, control, stream::report);
+        consumers = new ConsumerExchange(
+                this,
+                reply.isOriginal() ? ConsumerExchange.Sender.ORIGINAL : ConsumerExchange.Sender.COPY,
+                env,
+                control,
+                stream::report);
         final String pathText = sink.pathWatch.describe();
-        status = sourceStatus();
-        watch = new StallWatch(status, firstSequence, sink.pathWatch.path(), stream::report);
-        status.met(channel().version(), failback.epochId());
-        status.alert(null);
+
+        watch = new StallWatch(source.entry(), firstSequence, sink.pathWatch.path(), stream::report);
+        source.entry().met(channel().version(), failback.epochId());
+        source.entry().alert(null);
         stream.reported = firstSequence;
+        state = State.ACCEPTED;
         heard();
-        if (hasOldPeer()) {
+        if (!dialect().hasLanes()) {
             onContent(ContentKind.BYTES);
         }
         sink.retry.onConnected();
@@ -392,17 +448,13 @@ final class SinkLane extends Lane {
         stream.options.log().accept("connected to " + origin() + ", continuing at frame " + firstSequence + pathText);
     }
 
-    private PeerStatus sourceStatus() {
-        return journal().control().peer(sink.peerName());
-    }
-
     /** Shows a failure before the first frame in the status of the journal, because the process continues with its other streams. */
     void recordRefusal(final SessionException failure) {
-        if (status == null && journal() != null) {
+        if (!follows() && journal() != null) {
             try {
-                final PeerStatus source = sourceStatus();
-                source.streaming(false);
-                source.failure(failure.getMessage());
+                final PeerStatus entry = stream.peers().named(sink.peerName()).entry();
+                entry.streaming(false);
+                entry.failure(failure.getMessage());
             } catch (final UncheckedIOException e) {
                 stream.report(stream.directory + ": " + sink.describe(e));
             }
@@ -417,10 +469,20 @@ final class SinkLane extends Lane {
     /** Verifies and appends frames of a {@link FrameInput}. Returns their number; 0 if they are not announced yet, or must wait. */
     int onFrames(final long address, final int available) {
         final int count = repeats == null ? available : Math.min(available, repeats.expectedCount());
-        if (!knowsContent || count == 0 || awaitsFullRun(count)) {
+        if (state != State.STREAMING || count == 0 || awaitsFullRun(count)) {
             return 0;
         }
-        return stream.offer(verifier, address, count, repeats == null) ? count : 0;
+        final int taken = stream.heals() ? vouchedCount(count) : count;
+        return stream.offer(verifier, address, taken, repeats == null) ? taken : 0;
+    }
+
+    /** Returns how many of the next frames an original may take back. */
+    private int vouchedCount(final int count) {
+        final long left = reply.site().provenance().endFor(env.trust()) - takenEnd();
+        if (left <= 0) {
+            throw stream.giveUp(origin() + " has its further frames from a site that may not promote the stream");
+        }
+        return (int) Math.min(count, left);
     }
 
     /** Returns the sequence after the frames that have arrived. */
@@ -430,8 +492,7 @@ final class SinkLane extends Lane {
 
     @Override
     public boolean hasNews() {
-        return status != null
-                && (reportedNext != takenEnd() || stream.pipeline().hasFailed() || mustAskForWatermark());
+        return follows() && (reportedNext != takenEnd() || stream.pipeline().hasFailed() || mustAskForWatermark());
     }
 
     @Override
@@ -439,10 +500,10 @@ final class SinkLane extends Lane {
         if (stream.isAvoided()) {
             throw new SessionException(stream.directory + ": the disk does not respond");
         }
-        if (failback.isSearching()) {
+        if (state == State.SEARCHING) {
             return failback.search();
         }
-        if (status == null) {
+        if (!follows()) {
             return repair == null ? 0 : repair.doWork();
         }
         stream.pipeline().requireNoFailure();
@@ -453,14 +514,14 @@ final class SinkLane extends Lane {
             report();
             work++;
         }
-        repair.peer(sourceDurable, hasEpochs());
+        repair.peer(sourceDurable, isTrusted);
         work += repair.doWork() + consumers.doWork();
         return heads == null ? work : work + heads.doWork(sourceDurable);
     }
 
     /** Updates the status, once a second. If the session receives frames, those of this lane can be waiting for their turn. */
     void onBeat(final boolean isReceiving) {
-        if (status != null && !isEnded) {
+        if (follows() && !isEnded) {
             repair.onBeat();
             final long ownDurable = journal().control().durable();
             watch.onBeat(ownDurable, suspect(ownDurable, isReceiving), sink.pathWatch.path());
@@ -530,18 +591,18 @@ final class SinkLane extends Lane {
         if (failure != null && failure.getCause() instanceof RepeatedInput.MissingOriginalException) {
             stream.stopDeduplication();
         }
-        if (status == null) {
+        if (!follows() || !source.hasEntry()) {
             return;
         }
         final long writtenEnd = stream.pipeline().writtenEnd();
         if (writtenEnd > firstSequence) {
             // The source sends only durable frames, and some can have followed its last report.
             sourceDurable = Math.max(sourceDurable, writtenEnd);
-            announce(status.heardMs());
+            announce(source.entry().heardMs());
             sink.retry.onProgress();
             stream.retry.onProgress();
         }
-        status.streaming(false);
-        status.failure(failure == null ? "" : failure.getMessage());
+        source.entry().streaming(false);
+        source.entry().failure(failure == null ? "" : failure.getMessage());
     }
 }

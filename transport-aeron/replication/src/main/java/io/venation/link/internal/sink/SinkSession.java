@@ -95,7 +95,7 @@ final class SinkSession extends LinkSession<SinkLane> {
 
     /** Opens at most one lane, because its journal can need a force. */
     private int openNext(final long nowNs) {
-        if (hasOldPeer()) {
+        if (!dialect().hasLanes()) {
             throw new SessionException(
                     channel.peer() + " is an older release, which has only one stream. Update Venation there");
         }
@@ -144,7 +144,7 @@ final class SinkSession extends LinkSession<SinkLane> {
 
     /** Returns whether the source has answered, and is too old for reports. */
     boolean lacksReports() {
-        return input != null && !hasEpochs();
+        return input != null && !dialect().hasEpochs();
     }
 
     @Override
@@ -164,7 +164,7 @@ final class SinkSession extends LinkSession<SinkLane> {
     @Override
     public int onTurn() {
         if (input == null) {
-            input = new FrameInput(channel, hasOldPeer());
+            input = new FrameInput(channel, !dialect().hasLanes());
             beatNs = env.clock().nanoTime();
         }
         if (pingNs != 0 && tryPing(pingNs)) {

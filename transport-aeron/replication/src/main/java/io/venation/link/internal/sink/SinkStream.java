@@ -4,6 +4,7 @@ import io.venation.file.FileCommitter;
 import io.venation.frame.PrintableText;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.UnprovenReceipts;
@@ -11,8 +12,13 @@ import io.venation.journal.internal.Lineage;
 import io.venation.link.LinkSink;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.Worker;
+import io.venation.link.internal.peer.Peer;
+import io.venation.link.internal.peer.Peers;
 import io.venation.link.internal.proof.HeadSigner;
+import io.venation.link.internal.wire.FollowReply;
+import io.venation.link.internal.wire.Provenance;
 import io.venation.link.internal.wire.RefusedDatagrams;
+import io.venation.link.internal.wire.SiteFacts;
 import io.venation.receipt.Digest;
 import io.venation.seal.FrameVerifier;
 import io.venation.session.SessionException;
@@ -20,6 +26,7 @@ import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -47,6 +54,7 @@ public final class SinkStream implements AutoCloseable {
     private FrameJournal journal;
 
     // null without a journal
+    private Peers peers;
     private Disk disk;
     private Worker forcer;
     private Pipeline pipeline;
@@ -59,7 +67,7 @@ public final class SinkStream implements AutoCloseable {
     private boolean mayRewind;
 
     /** Decides whether the journal may enter the epoch of a source. */
-    private Predicate<Lineage> admits = _ -> true;
+    private Predicate<FollowReply> admits = _ -> true;
 
     /** Whether the journal stays the original, and only fetches frames that it has lost. */
     private boolean heals;
@@ -72,6 +80,15 @@ public final class SinkStream implements AutoCloseable {
 
     /** Whether the journal has frames that the source's later epoch lacks. */
     boolean needsRewind;
+
+    /** The frame with which the source can continue, if it lacks the next one. Otherwise -1. */
+    long keptFrom = -1;
+
+    /** The end of the journal at which a site allows a gap, or -1. */
+    private long gapStart = -1;
+
+    /** The id that the directory gets with its journal. */
+    private final UUID newId = UUID.randomUUID();
     /** Null unless a new connection would fail for the same reason. */
     private volatile Exception finalFailure;
 
@@ -104,10 +121,12 @@ public final class SinkStream implements AutoCloseable {
 
     void create(final SegmentHeader header) throws IOException {
         use(FrameJournal.create(directory, header, env.newKernels(), env.epochClock(), true));
+        peers.own.establish(() -> newId);
     }
 
     private void use(final FrameJournal opened) {
         journal = opened;
+        peers = new Peers(env, directory, name, journal.control(), this::report);
         disk = disks.join(directory);
         final Disk.Crew crew = disk.nextCrew();
         forcer = crew.forcer();
@@ -140,6 +159,46 @@ public final class SinkStream implements AutoCloseable {
             journal.becomeCopy();
         }
         pipeline.append(address, count);
+    }
+
+    Peers peers() {
+        return peers;
+    }
+
+    /** Describes the directory for a request. */
+    SiteFacts facts() throws IOException {
+        if (journal == null) {
+            return new SiteFacts(newId, 0, Provenance.ALL);
+        }
+        peers.own.establish(UUID::randomUUID);
+        return peers.own.facts();
+    }
+
+    /** Returns the source. Its permissions belong to its name for the stream. */
+    Peer source(final String site, final String streamName) {
+        if (name.isEmpty()) {
+            peers = new Peers(env, directory, streamName, journal.control(), this::report);
+        }
+        return peers.named(site);
+    }
+
+    /** Allows a gap that begins at a frame, or none with -1. */
+    public void allowGapAt(final long sequence) {
+        gapStart = sequence;
+    }
+
+    /** Returns whether the source may skip frames. A copy that has lost all its frames continues as a new one does. */
+    boolean restarts() {
+        if (options.restarts() || journal == null) {
+            return options.restarts();
+        }
+        final JournalControl control = journal.control();
+        return journal.next() == gapStart
+                || (control.isCopy() && journal.next() == control.first() && journal.next() < control.expectedEnd());
+    }
+
+    public long keptFrom() {
+        return keptFrom;
     }
 
     Pipeline pipeline() {
@@ -180,12 +239,12 @@ public final class SinkStream implements AutoCloseable {
     }
 
     /** Lets a site choose the epochs that this journal enters. It can rewind for each of them. */
-    public void admits(final Predicate<Lineage> condition) {
+    public void admits(final Predicate<FollowReply> condition) {
         admits = condition;
     }
 
-    boolean admits(final Lineage lineage) {
-        return admits.test(lineage);
+    boolean admits(final FollowReply reply) {
+        return admits.test(reply);
     }
 
     /** Keeps the journal an original while it fetches its own frames. */
@@ -262,6 +321,7 @@ public final class SinkStream implements AutoCloseable {
         if (disks.areSeveral()) {
             forcer.finish(); // it can be applying the retention
         }
+        peers.own.skipTo(next);
         journal.restart(next, head);
     }
 
@@ -289,7 +349,7 @@ public final class SinkStream implements AutoCloseable {
         }
     }
 
-    boolean heals() {
+    public boolean heals() {
         return heals;
     }
 

@@ -4,7 +4,6 @@ import io.venation.frame.PrintableText;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Epoch;
-import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
 import java.io.IOException;
@@ -39,7 +38,7 @@ final class Handover {
         return refusal;
     }
 
-    void decide(final List<SiteStream.Heard> heard, final long nowNs) throws IOException {
+    void decide(final List<Heard> heard, final long nowNs) throws IOException {
         final JournalControl control = stream.served.control;
         final SiteState state = control.state();
         if (refused != null
@@ -47,21 +46,21 @@ final class Handover {
             refused = null;
             refusal = "";
         }
-        final SiteStream.Heard asker = !state.role().leads()
+        final Heard asker = !state.role().leads()
                 ? null
                 : heard.stream()
                         .filter(peer -> peer.report().request() != null
                                 && !peer.report().request().equals(refused)
-                                && state.lineage.relationOf(peer.journal().lineage()) == Lineage.Relation.SAME
+                                && peer.isIn(state)
                                 && (state.role().successor() == null
-                                        || state.role().successor().equals(peer.peer())))
+                                        || state.role().successor().equals(peer.name())))
                         .findFirst()
                         .orElse(null);
         if (state.role().successor() == null) {
             isStopping = false;
             if (asker != null && accepts(asker)) {
-                control.update(own -> own.apply(new Role.StopWriter(asker.peer())));
-                stream.log("stopping the writer, because " + asker.peer() + " is being promoted");
+                control.update(own -> own.apply(new Role.StopWriter(asker.name())));
+                stream.log("stopping the writer, because " + asker.name() + " is being promoted");
                 decide(heard, nowNs);
             }
             return;
@@ -70,7 +69,7 @@ final class Handover {
             isStopping = true;
             stoppingNs = nowNs;
         }
-        stream.stopCopying();
+        stream.following.stop();
         if (asker != null && !FrameJournal.hasWriter(stream.directory)) {
             grant(asker);
         } else if (nowNs - stoppingNs >= STOP_NS || state.role().fence() != null) {
@@ -83,9 +82,9 @@ final class Handover {
         }
     }
 
-    private boolean accepts(final SiteStream.Heard asker) {
+    private boolean accepts(final Heard asker) {
         final JournalControl control = stream.served.control;
-        if (!stream.served.mayPromote(asker.peer())) {
+        if (!asker.peer().mayPromote()) {
             refuse(
                     asker,
                     "does not allow it. Give this site the permission promote:" + PrintableText.of(stream.name)
@@ -99,13 +98,13 @@ final class Handover {
         return !asker.report().request().equals(refused);
     }
 
-    private void refuse(final SiteStream.Heard asker, final String reason) {
+    private void refuse(final Heard asker, final String reason) {
         refused = asker.report().request();
         refusal = reason;
-        stream.log("refused to hand over to " + asker.peer() + ", and answered: \"the original " + reason + "\"");
+        stream.log("refused to hand over to " + asker.name() + ", and answered: \"the original " + reason + "\"");
     }
 
-    private void grant(final SiteStream.Heard asker) throws IOException {
+    private void grant(final Heard asker) throws IOException {
         try (FrameJournal journal = stream.openJournal()) {
             if (journal.next() < journal.control().expectedEnd()) {
                 refuse(asker, "has lost frames. Run `venation link verify` there");
@@ -114,13 +113,13 @@ final class Handover {
             }
             final Epoch grant = journal.nextEpoch(asker.report().request(), Epoch.Cause.SWITCHOVER);
             journal.control().update(state -> {
-                state.apply(new Role.Grant(asker.peer(), grant));
+                state.apply(new Role.Grant(asker.name(), grant));
                 if (grant.equals(state.role().grant())) {
                     state.end = new JournalControl.Position(grant.sequence(), grant.chainHead());
                 }
             });
             isStopping = false;
-            stream.log("handed over to " + asker.peer() + " at frame " + grant.sequence());
+            stream.log("handed over to " + asker.name() + " at frame " + grant.sequence());
         }
     }
 

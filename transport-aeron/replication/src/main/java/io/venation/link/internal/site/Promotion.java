@@ -1,25 +1,18 @@
 package io.venation.link.internal.site;
 
-import io.venation.frame.PrintableText;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
-import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
-import io.venation.link.internal.read.MessageSearch;
 import io.venation.store.StoreException;
 import io.venation.store.StoreLock;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.UUID;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.EpochClock;
@@ -50,7 +43,8 @@ public final class Promotion implements AutoCloseable {
     private final boolean renews;
 
     private StoreLock lock;
-    private String missing = "";
+    /** What the journal lacked at the start. A service of release 0.2.0 records no outcome. */
+    private final String missing;
 
     public Promotion(final Path directory, final boolean isForced, final FrameKernels kernels, final EpochClock clock)
             throws IOException {
@@ -65,6 +59,7 @@ public final class Promotion implements AutoCloseable {
             if (!control.isWritable()) {
                 throw new StoreException(directory, "cannot be written by this user. Run the command as its owner");
             }
+            missing = missing(directory, control, kernels);
             renews = isForced
                     && (control.expectedEnd() > control.durable()
                             || reader.lacksLastFrame()
@@ -81,30 +76,14 @@ public final class Promotion implements AutoCloseable {
     /** Names the frames that a journal is known to lack. Returns an empty text if there are none. Other sites can have later ones. */
     public static String missing(final Path directory, final JournalControl control, final FrameKernels kernels)
             throws IOException {
-        final long own = control.written();
-        final PeerStatus source = control.peers().stream()
-                .filter(peer -> peer.isSource() && peer.durable() > own)
-                .max(Comparator.comparingLong(PeerStatus::durable))
-                .orElse(null);
-        if (source == null) {
-            try (JournalReader reader = new JournalReader(directory, control, kernels)) {
-                return control.expectedEnd() > own || reader.lacksLastFrame()
-                        ? "the disk has lost frames before frame " + Math.max(own, control.expectedEnd())
-                        : "";
-            }
-        }
-        try (MessageSearch search = new MessageSearch(directory, control, kernels)) {
-            final long messageCount = source.messageCount() < 0
-                    ? 0
-                    : source.messageCount() - search.endBefore(own).number();
-            return String.format(
-                    Locale.ROOT,
-                    "this site lacks %s%,d frames that %s had at %s",
-                    messageCount > 0 ? String.format(Locale.ROOT, "%,d messages in ", messageCount) : "",
-                    source.durable() - own,
-                    PrintableText.of(source.name()),
-                    Instant.ofEpochMilli(source.heardMs()).truncatedTo(ChronoUnit.SECONDS));
-        }
+        return Losses.describe(directory, control, kernels, List.of());
+    }
+
+    /** Enters an epoch as its original. The same write stores the outcome as the answer to the command, one part in each line. */
+    static void lead(final FrameJournal journal, final Epoch epoch, final String missing, final List<String> warnings)
+            throws IOException {
+        final String outcome = missing + "\n" + String.join("\n", warnings);
+        journal.lead(epoch, state -> state.request = new SiteState.Request(epoch.id(), false, outcome));
     }
 
     /**
@@ -119,11 +98,17 @@ public final class Promotion implements AutoCloseable {
         final boolean isChanged = !state.epoch().id().equals(startEpoch);
         if (state.isWritable() && (isChanged || !renews)) {
             final Epoch epoch = (state.isSettled ? state : control.update(_ -> {})).epoch();
-            return new Result(
-                    epoch, isChanged, isChanged && epoch.cause() == Epoch.Cause.TAKE_OVER ? missing : "", List.of());
-        }
-        if (state.request == null || lock == null || state.request.answer().isEmpty()) {
-            missing = missing(directory, control, kernels);
+            final boolean hasOutcome =
+                    state.request != null && state.request.id().equals(epoch.id());
+            if (!isChanged || !hasOutcome) {
+                return new Result(
+                        epoch,
+                        isChanged,
+                        isChanged && epoch.cause() == Epoch.Cause.TAKE_OVER ? missing : "",
+                        List.of());
+            }
+            final List<String> outcome = state.request.answer().lines().toList();
+            return new Result(epoch, true, outcome.getFirst(), outcome.subList(1, outcome.size()));
         }
         if (!SiteLocks.isHeld(directory, SiteLocks.RUN)) {
             takeOverAlone(state);
@@ -131,11 +116,12 @@ public final class Promotion implements AutoCloseable {
         }
         if (lock == null || state.request == null) { // the site drops a request when it enters another epoch
             request();
+        } else if (state.request.id().equals(state.epoch().id())) {
+            throw new StoreException(
+                    directory,
+                    "was promoted, but has handed over or been replaced since. See: venation link status " + directory);
         } else if (!state.request.answer().isEmpty()) {
-            // A reachable original can still hand over, so --force would give up data without need.
-            throw state.request.answer().equals(Succession.UNREACHABLE)
-                    ? refusal(Succession.UNREACHABLE)
-                    : new StoreException(directory, "is not promoted: " + state.request.answer());
+            throw new StoreException(directory, "is not promoted: " + state.request.answer());
         }
         return null;
     }
@@ -154,42 +140,44 @@ public final class Promotion implements AutoCloseable {
                 throw new StoreException(directory, "has a running `venation link promote` already. Wait for it");
             }
             // The site must not see this lock beside the request of a killed command, which can be a forced one.
-            control.update(state -> state.request =
-                    state.request == null ? null : new SiteState.Request(state.request.id(), false, "cancelled"));
+            control.update(state -> state.request = state.request == null
+                            || state.request.id().equals(state.epoch().id())
+                    ? null
+                    : new SiteState.Request(state.request.id(), false, "cancelled"));
             lock = SiteLocks.take(directory, SiteLocks.PROMOTE);
         }
         final UUID id = UUID.randomUUID();
-        control.update(state ->
-                state.request = new SiteState.Request(state.request == null ? id : state.request.id(), isForced, ""));
+        control.update(state -> {
+            if (state.request == null
+                    || !state.request.id().equals(state.epoch().id())) {
+                state.request = new SiteState.Request(state.request == null ? id : state.request.id(), isForced, "");
+            }
+        });
     }
 
     private void takeOverAlone(final SiteState state) throws IOException {
         if (!isForced) {
-            throw refusal(
-                    state.request == null
-                            ? "no `venation link run` serves this directory, so the original cannot be asked. Start it"
-                            : "`venation link run` has ended here, and the original can have handed over. Start it, and run this command again");
+            throw new StoreException(
+                    directory,
+                    "is not promoted: "
+                            + (state.request == null
+                                    ? "no `venation link run` serves this directory, so the original cannot be asked. Start it"
+                                    : "`venation link run` has ended here, and the original can have handed over. Start it, and run this command again")
+                            + Losses.adviseForce(missing));
         }
         if (FrameJournal.hasWriter(directory)) {
             throw new StoreException(
                     directory, "is open for writing. End its `venation link sink` or its writer first");
         }
         try (FrameJournal journal = FrameJournal.open(directory, kernels, clock, true)) {
-            journal.lead(journal.nextEpoch(null, Epoch.Cause.TAKE_OVER));
+            lead(
+                    journal,
+                    journal.nextEpoch(null, Epoch.Cause.TAKE_OVER),
+                    missing(directory, control, kernels),
+                    List.of(
+                            "no other site was asked, because no `venation link run` serves this directory. Data that only its peers have is given up"));
         }
         control.reloadState();
-    }
-
-    private StoreException refusal(final String reason) {
-        return new StoreException(
-                directory,
-                "is not promoted: " + reason
-                        + (isForced
-                                ? ""
-                                : ". If the original is lost, add --force"
-                                        + (missing.isEmpty()
-                                                ? ", which gives up what it had not replicated"
-                                                : ", although " + missing)));
     }
 
     /** Withdraws the request. If the original has handed over already, the site still finishes. */

@@ -1,5 +1,6 @@
 package io.venation.link.internal.site;
 
+import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.link.LinkSource;
 import io.venation.link.internal.Environment;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -55,7 +57,12 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
             Consumer<String> log) {}
 
     /** The connection to a peer. */
-    record Link(String name, Sink sink) {}
+    record Link(String name, Sink sink) {
+        /** Returns the name that the site has in the status. */
+        String peer() {
+            return Objects.requireNonNullElse(sink.peer(), name);
+        }
+    }
 
     final Environment env;
     final Options options;
@@ -130,7 +137,13 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     public int doWork() {
         int work = source.doWork();
         for (int i = 0; i < links.size(); i++) {
-            work += links.get(i).sink().doWork();
+            final Sink sink = links.get(i).sink();
+            work += sink.doWork();
+            if (sink.reports() != null && sink.reports().isSelf()) {
+                options.log().accept(ownAddress(links.remove(i).name()));
+                sink.close();
+                break;
+            }
         }
         final long nowNs = env.clock().nanoTime();
         if (nowNs - listedNs >= LISTING_NS) {
@@ -153,6 +166,11 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
             }
         }
         return version == before ? work : work + 1;
+    }
+
+    /** Returns the event for a peer that is this site. All sites can then have the same list of peers. */
+    public static String ownAddress(final String peer) {
+        return "the peer " + peer + " is this site, so it is left out";
     }
 
     /** Shortens the time until the next decision, because a switchover waits for it. */
@@ -192,6 +210,11 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
         return streams.containsKey(stream)
                 ? streams.get(stream).report()
                 : Report.of(options.name(), Report.Kind.NOTHING);
+    }
+
+    @Override
+    public byte[] frames(final String stream, final JournalControl.Position start) {
+        return source.frames(stream, start);
     }
 
     @Override

@@ -4,16 +4,13 @@ import io.venation.file.FileCommitter;
 import io.venation.frame.PrintableText;
 import io.venation.internal.PrivateFiles;
 import io.venation.journal.FrameJournal;
-import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
-import io.venation.journal.JournalReader;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
-import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
-import io.venation.link.LinkSink;
 import io.venation.link.LinkSource;
-import io.venation.link.internal.sink.SinkStream;
+import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.source.SourceStream;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.Report;
@@ -26,37 +23,23 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 
 /** One stream of a {@link Site}: opens or creates its journal, follows the best peer while it is a copy, and makes its report. */
 final class SiteStream implements AutoCloseable {
-    /** The reason with which a site ends a lane on purpose. */
-    private static final String LEFT = "this site no longer copies the stream from there";
 
     private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long IDENTITY_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** A switchover has no original for a shorter time. */
     private static final long NO_ORIGINAL_NS = TimeUnit.SECONDS.toNanos(5);
-
-    /** A peer that has been given up gets another attempt after this time, or after a change of its epoch. */
-    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(10);
-
-    /** The last report of a peer that has the same stream. */
-    record Heard(String peer, Report report) {
-        Report.Journal journal() {
-            return report.journal();
-        }
-    }
-
-    private record Refusal(Lineage lineage, long untilNs) {}
 
     final Site site;
     final String name;
@@ -65,32 +48,29 @@ final class SiteStream implements AutoCloseable {
     /** Null without a journal. */
     SourceStream served;
 
+    final Following following = new Following(this);
+
     private final Handover handover = new Handover(this);
-    private final Succession succession;
-    private final Map<Site.Link, Refusal> refusals = new HashMap<>();
+    private final Succession succession = new Succession(this);
+
     private final Set<String> logged = new HashSet<>();
     private StoreLock lock;
     private List<Object> lockKeys;
 
-    /** Both are null unless the journal copies a peer. */
-    private Site.Link followed;
-
-    private SinkStream copy;
     private Report report;
     private SiteState decided;
     private long dueNs;
 
+    /** When the files of the identity are checked next. */
+    private long identityNs;
+
     /** When this site last had a way to an original. */
     private long originalNs;
-
-    /** If this original lacks its last frames: the end up to which it has fetched them. Otherwise -1. */
-    private long healedEnd = -1;
 
     SiteStream(final Site site, final String name, final Path directory) {
         this.site = site;
         this.name = name;
         this.directory = directory;
-        succession = new Succession(this);
         report = Report.of(site.options.name(), Report.Kind.UNKNOWN);
         wake();
     }
@@ -109,7 +89,7 @@ final class SiteStream implements AutoCloseable {
     }
 
     /** Logs a lasting condition once for each state of the journal. */
-    private void logOnce(final String event) {
+    void logOnce(final String event) {
         if (logged.add(event)) {
             log(event);
         }
@@ -129,16 +109,16 @@ final class SiteStream implements AutoCloseable {
     /** Does nothing, and allocates nothing, until a report, the state or the time requires a decision. */
     void decide(final long nowNs) {
         final boolean isChanged = served == null
-                ? copy != null && copy.journal() != null && report.kind() != Report.Kind.UNKNOWN
+                ? following.hasJournal() && report.kind() != Report.Kind.UNKNOWN
                 : served.loss() != null || isChanged(served.control.state());
-        if (!isChanged && nowNs - dueNs < 0 && (copy == null || copy.finalFailure() == null)) {
+        if (!isChanged && nowNs - dueNs < 0 && !following.hasFailed()) {
             return;
         }
         dueNs = nowNs + CHECK_NS;
         try {
             if (open()) {
                 takeRole(nowNs);
-            } else if (copy == null && site.options.creates() && mayCreate()) {
+            } else if (following.link() == null && site.options.creates() && mayCreate()) {
                 FrameJournal.create(
                                 directory,
                                 Originals.newHeader(site.options.segmentFrames()),
@@ -150,14 +130,13 @@ final class SiteStream implements AutoCloseable {
                 open();
             } else {
                 claim();
-                follow(null, nowNs);
+                following.decide(null, nowNs);
             }
-            publish(
-                    served == null
-                            ? Report.of(
-                                    site.options.name(),
-                                    site.options.creates() ? Report.Kind.CREATING : Report.Kind.NOTHING)
-                            : describe());
+            if (served == null) {
+                publish(site.options.creates() ? Report.Kind.CREATING : Report.Kind.NOTHING, null, true, "");
+            } else {
+                describe("");
+            }
         } catch (final IOException | UncheckedIOException e) {
             final IOException cause =
                     e instanceof final UncheckedIOException wrapper ? wrapper.getCause() : (IOException) e;
@@ -166,9 +145,10 @@ final class SiteStream implements AutoCloseable {
                             ? cause.getMessage()
                             : directory + ": " + FileCommitter.reason(cause));
             if (served == null) {
-                publish(Report.of(site.options.name(), Report.Kind.UNKNOWN));
+                publish(Report.Kind.UNKNOWN, null, false, "");
             } else if (served.loss() == null) {
                 decided = served.control.state();
+                describe(FileCommitter.reason(cause));
             }
         }
     }
@@ -189,6 +169,7 @@ final class SiteStream implements AutoCloseable {
                     false);
             decided = served.control.state();
             log(role(decided));
+            identityNs = site.env.clock().nanoTime();
         }
         return served != null;
     }
@@ -227,6 +208,7 @@ final class SiteStream implements AutoCloseable {
     }
 
     private void takeRole(final long nowNs) throws IOException {
+        checkIdentity(nowNs);
         final List<Heard> heard = meetPeers();
         handover.decide(heard, nowNs);
         succession.decide(heard, nowNs);
@@ -239,12 +221,14 @@ final class SiteStream implements AutoCloseable {
                     .forEach(peer -> peer.alert(null));
         }
         decided = state;
-        follow(state, nowNs);
+        if (!succession.isFetching()) {
+            following.decide(state, nowNs);
+        }
         watchForOriginal(state, heard, nowNs);
         if (handover.isActive()
                 || succession.isActive()
                 || (state.role().fence() != null
-                        && copy == null
+                        && following.link() == null
                         && !heard.isEmpty()
                         && FrameJournal.hasWriter(directory))) {
             dueNs = nowNs;
@@ -268,6 +252,18 @@ final class SiteStream implements AutoCloseable {
         }
     }
 
+    /** A full disk can refuse the files. An original still hands over then, and a copy reports the error when it follows. */
+    private void checkIdentity(final long nowNs) {
+        if (nowNs - identityNs >= 0) {
+            identityNs = nowNs + IDENTITY_NS;
+            try {
+                served.peers.own.establish(UUID::randomUUID);
+            } catch (final IOException e) {
+                served.report(e);
+            }
+        }
+    }
+
     private List<Heard> meetPeers() throws IOException {
         final List<Heard> heard = new ArrayList<>();
         for (final ReportExchange exchange : site.exchanges) {
@@ -275,29 +271,21 @@ final class SiteStream implements AutoCloseable {
             if (other == null || other.journal() == null) {
                 continue;
             }
+            final Peer peer = served.peers.named(exchange.peer());
             if (!other.journal().streamId().equals(served.control.header().streamId())) {
-                served.alert(exchange.peer(), Alert.OTHER_STREAM);
+                peer.alert(Alert.OTHER_STREAM);
                 continue;
             }
-            heard.add(new Heard(exchange.peer(), other));
-            final boolean isTwin = served.meet(exchange.peer(), other.journal().lineage()) == Lineage.Relation.SAME
-                    && other.journal().isOriginal()
-                    && served.control.state().isWritable();
-            final PeerStatus entry = served.site(exchange.peer());
-            if (served.control.isCopy()
+            heard.add(new Heard(peer, other, exchange));
+            peer.onReport(other.journal(), exchange.dialect());
+            final PeerStatus entry = peer.entry();
+            if (served.control.state().role() instanceof Role.Copy
                     && !entry.isSource()
                     && !entry.isStreaming()
-                    && entry.failure().endsWith(LEFT)) {
+                    && entry.durable() != 0
+                    && other.journal().durable() >= served.control.durable()) {
                 entry.durable(0, entry.heardMs()); // it follows another site, so it does not lag behind this one
                 entry.failure("");
-            }
-            if (other.journal().isFenced()) { // it acknowledges nothing in an earlier epoch
-                entry.met(
-                        LinkProtocol.EPOCHS_VERSION,
-                        served.control.state().epoch().id());
-            }
-            if (isTwin) {
-                served.alert(exchange.peer(), Alert.TWIN);
             }
         }
         return heard;
@@ -305,149 +293,64 @@ final class SiteStream implements AutoCloseable {
 
     /** Two copies follow each other only if neither reaches an original. */
     private void watchForOriginal(final SiteState state, final List<Heard> heard, final long nowNs) {
+        final Site.Link followed = following.link();
         final Report answer = followed == null ? null : reportOf(followed);
         final String source =
                 answer == null || answer.journal() == null || !answer.journal().isCopy()
                         ? null
                         : followed.sink().reports().peer();
-        if (!state.role().isCopy() || source == null || !served.streamsTo(served.site(source))) {
+        if (!state.role().isCopy() || source == null || !served.peers.isFollower(source)) {
             originalNs = nowNs;
         }
         for (final Heard peer : heard) {
-            final Alert alert = served.site(peer.peer()).alert();
+            final Alert alert = peer.peer().entry().alert();
             if (alert == null || alert == Alert.NO_ORIGINAL) {
-                served.alert(
-                        peer.peer(),
-                        peer.peer().equals(source) && nowNs - originalNs >= NO_ORIGINAL_NS ? Alert.NO_ORIGINAL : null);
+                peer.peer()
+                        .alert(
+                                peer.name().equals(source) && nowNs - originalNs >= NO_ORIGINAL_NS
+                                        ? Alert.NO_ORIGINAL
+                                        : null);
             }
-        }
-    }
-
-    /** Follows the best peer, or none. The state is null without a journal. */
-    private void follow(final SiteState state, final long nowNs) throws IOException {
-        if (copy != null && copy.finalFailure() != null) {
-            giveUp(nowNs);
-        }
-        final boolean heals = state != null && state.isWritable() && updateHealing();
-        final SourceChoice choice = new SourceChoice(this, state, heals ? healedEnd : -1);
-        final Site.Link best = choice.best(followed, link -> isRefused(link, nowNs));
-        if (copy != null && (best == null ? state != null && state.isWritable() : !best.equals(followed))) {
-            stopCopying();
-        }
-        if (copy == null && best != null && !(served != null && FrameJournal.hasWriter(directory))) {
-            final Site.Options options = site.options;
-            copy = best.sink()
-                    .add(
-                            new LinkSink.Copy(
-                                    name,
-                                    options.rewinds(),
-                                    new LinkSink.Options(
-                                            directory,
-                                            options.name(),
-                                            options.restarts(),
-                                            false,
-                                            options.retention(),
-                                            options.log())),
-                            false);
-            followed = best;
-            copy.heals(heals);
-            copy.admits(lineage ->
-                    served == null || new SourceChoice(this, served.control.state(), -1).admits(best, lineage));
-        } else if (copy == null && best != null && state.isWritable() && !heals) {
-            logOnce("this site follows " + best.name() + " when its writer has ended");
-        }
-        if (copy != null && site.options.rewinds()) {
-            copy.allowRewind();
-        }
-    }
-
-    /** Returns whether this original lacks its last frames. */
-    private boolean updateHealing() throws IOException {
-        final JournalControl control = served.control;
-        if (copy != null && copy.journal() != null) {
-            healedEnd = copy.journal().next() < control.expectedEnd()
-                    ? copy.journal().next()
-                    : -1;
-        } else {
-            try (JournalReader reader = new JournalReader(directory, control, site.env.kernels())) {
-                healedEnd = control.expectedEnd() > control.durable()
-                                || (control.damaged() != JournalControl.NOT_DAMAGED && reader.lacksLastFrame())
-                        ? Math.max(0, healedEnd)
-                        : -1;
-            }
-        }
-        return healedEnd >= 0;
-    }
-
-    private void giveUp(final long nowNs) {
-        final Report answer = reportOf(followed);
-        refusals.put(
-                followed,
-                new Refusal(
-                        answer == null || answer.journal() == null
-                                ? null
-                                : answer.journal().lineage(),
-                        nowNs + RETRY_NS));
-        logOnce(copy.finalFailure().getMessage());
-        if (served != null
-                && copy.needsRewind()
-                && followed.sink().reports() != null
-                && followed.sink().reports().peer() != null) {
-            served.alert(followed.sink().reports().peer(), Alert.NEEDS_REWIND);
-        }
-        stopCopying();
-    }
-
-    private boolean isRefused(final Site.Link link, final long nowNs) {
-        final Refusal refusal = refusals.get(link);
-        final Report answer = reportOf(link);
-        return refusal != null
-                && nowNs - refusal.untilNs() < 0
-                && Objects.equals(
-                        refusal.lineage(),
-                        answer == null || answer.journal() == null
-                                ? null
-                                : answer.journal().lineage());
-    }
-
-    /** Returns whether the source has been told of all frames. */
-    boolean isReported() {
-        return copy == null || copy.isReported();
-    }
-
-    /** Releases the journal, so that it can take another role. */
-    void stopCopying() {
-        if (copy != null) {
-            followed.sink().remove(copy, LEFT);
-            copy = null;
-            followed = null;
         }
     }
 
     /** Opens the journal for a change of its role. */
     FrameJournal openJournal() throws IOException {
-        stopCopying();
+        following.stop();
         return FrameJournal.open(directory, site.env.kernels(), site.env.epochClock(), true);
     }
 
-    private Report describe() throws IOException {
-        final Report.Journal journal = served.describe();
-        if (journal == null && report.journal() != null) {
-            return report; // another process is writing the state. To the peers, the original must not seem gone
+    private void describe(final String fault) {
+        Report.Journal journal = null;
+        try {
+            journal = served.describe();
+        } catch (final IOException e) {
+            served.report(e);
         }
-        return journal == null
-                ? Report.of(site.options.name(), Report.Kind.UNKNOWN)
-                : new Report(
-                        site.options.name(),
-                        Report.Kind.JOURNAL,
-                        site.options.rewinds(),
-                        journal,
-                        succession.request(),
-                        handover.refused(),
-                        handover.refusal());
+        // While the state is being written, the original must not seem gone to its peers.
+        final Report.Journal known = journal == null ? report.journal() : journal;
+        publish(known == null ? Report.Kind.UNKNOWN : Report.Kind.JOURNAL, known, journal != null, fault);
     }
 
-    private void publish(final Report next) {
+    /** Only a current report answers the questions of the peers. */
+    private void publish(
+            final Report.Kind kind, final Report.Journal journal, final boolean isCurrent, final String fault) {
+        final List<Long> answered = isCurrent
+                ? site.exchanges.stream()
+                        .map(from -> from.received(name))
+                        .filter(Objects::nonNull)
+                        .map(other -> other.inquiry().question())
+                        .toList()
+                : report.inquiry().answered();
+        final Report next = new Report(
+                site.options.name(),
+                kind,
+                site.options.rewinds(),
+                journal,
+                succession.request(),
+                handover.refused(),
+                handover.refusal(),
+                new Report.Inquiry(succession.question(), answered, fault));
         if (!next.equals(report)) {
             report = next;
             site.onChange();
@@ -473,13 +376,13 @@ final class SiteStream implements AutoCloseable {
 
     @Override
     public void close() {
-        stopCopying();
+        following.stop();
         if (served != null) {
             site.source.remove(served);
             served = null;
         }
         CloseHelper.quietClose(lock);
         lock = null;
-        healedEnd = -1;
+        following.forget();
     }
 }

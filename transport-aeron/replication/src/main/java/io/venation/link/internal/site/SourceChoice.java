@@ -1,9 +1,11 @@
 package io.venation.link.internal.site;
 
+import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
+import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.wire.Report;
-import io.venation.link.internal.wire.ReportExchange;
+import io.venation.link.internal.wire.SiteFacts;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -42,6 +44,7 @@ final class SourceChoice {
                         && state.lineage.relationOf(journalOf(link).lineage()) == Lineage.Relation.CONFLICT)
                 .thenComparing(
                         link -> journalOf(link).isCopy() && journalOf(link).durable() > own)
+                .thenComparing(this::mayPromote)
                 .thenComparing(link -> link.equals(present));
         final List<Site.Link> links =
                 stream.site.links.stream().filter(isRefused.negate()).toList();
@@ -74,14 +77,30 @@ final class SourceChoice {
     }
 
     private boolean mayPromote(final Site.Link link) {
-        final ReportExchange exchange = link.sink().reports();
-        return stream.site
-                .env
-                .trust()
-                .mayPromote(exchange == null || exchange.peer() == null ? link.name() : exchange.peer(), stream.name);
+        return stream.site.env.trust().mayPromote(link.peer(), stream.name);
     }
 
-    private boolean isCandidate(final Site.Link link) {
+    private Peer peerOf(final Site.Link link) {
+        return stream.served.peers.named(link.peer());
+    }
+
+    /** Returns false if a peer has answered, and has none of the frames between the end of this journal and a sequence. */
+    boolean mayHaveFramesBefore(final Site.Link link, final long sequence) {
+        final Report report = stream.reportOf(link);
+        final Report.Journal peer = journalOf(link);
+        if (peer == null) { // the answer to a site without the permission to read has no name
+            return report == null
+                    || (report.kind() == Report.Kind.UNKNOWN && !report.site().isEmpty());
+        }
+        final long end = Math.min(peer.durable(), state.lineage.fork(peer.lineage(), Epoch::sequence));
+        final boolean willFollow =
+                state.lineage.relationOf(peer.lineage()) == Lineage.Relation.OLDER || peer.isFenced();
+        return (isCandidate(link) || willFollow)
+                && peer.first() < sequence
+                && (isCandidate(link) ? peer.durable() : end) > stream.served.control.durable();
+    }
+
+    boolean isCandidate(final Site.Link link) {
         final Report.Journal peer = journalOf(link);
         if (peer == null || peer.isFenced()) {
             return false;
@@ -89,7 +108,8 @@ final class SourceChoice {
         if (state == null) {
             return true;
         }
-        if (!peer.streamId().equals(state.header.streamId()) || !admits(link, peer.lineage())) {
+        if (!peer.streamId().equals(state.header.streamId())
+                || !admits(link, peer.lineage(), peer.site(), peer.isOriginal())) {
             return false;
         }
         if (state.lineage.relationOf(peer.lineage()) != Lineage.Relation.SAME) {
@@ -99,29 +119,32 @@ final class SourceChoice {
             return peer.isOriginal() || peer.grant() != null || peer.durable() >= stream.served.control.durable();
         }
 
-        return peer.isCopy() && healedEnd >= 0 && peer.durable() > healedEnd && mayPromote(link);
+        return peer.isCopy()
+                && healedEnd >= 0
+                && Math.min(peer.durable(), peerOf(link).vouchedEnd(peer.site())) > healedEnd;
     }
 
     /** Returns whether the journal may enter the epoch of a peer. */
-    boolean admits(final Site.Link link, final Lineage lineage) {
+    boolean admits(final Site.Link link, final Lineage lineage, final SiteFacts site, final boolean isOriginal) {
         if (state.hasAbandoned(lineage.last().id())) {
             return false;
         }
         return switch (state.lineage.relationOf(lineage)) {
-            case SAME -> state.role().fence() == null;
+            case SAME ->
+                state.role().fence() == null && (!isOriginal || peerOf(link).mayBeOriginal());
             case NEWER ->
-                (state.role().fence() == null
-                                || lineage.contains(state.role().fence().id()))
-                        ? mayPromote(link)
-                        : yieldsTo(link);
+                peerOf(link).vouchesForEpoch(site)
+                        && (state.role().fence() == null
+                                || lineage.contains(state.role().fence().id())
+                                || yieldsTo(link));
             case OLDER -> false;
-            case CONFLICT -> yieldsTo(link);
+            case CONFLICT -> peerOf(link).vouchesForEpoch(site) && yieldsTo(link);
         };
     }
 
     /** In a conflict, {@code --rewind} names the loser. An original yields only if its rival does not, and a copy only if its original does. */
     private boolean yieldsTo(final Site.Link link) {
-        if (!stream.site.options.rewinds() || !mayPromote(link)) {
+        if (!stream.site.options.rewinds()) {
             return false;
         }
         final UUID own =

@@ -4,89 +4,95 @@ import io.venation.frame.PrintableText;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Epoch;
-import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
 import io.venation.store.StoreException;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /** Carries out a {@link Promotion} at its own site: asks the original, waits for its last frames, and enters the granted epoch. */
 final class Succession {
-    static final String UNREACHABLE = "the original is unreachable, or no peer of this site is the original";
-
-    /** A new process needs this time to hear its peers. */
-    private static final long START_NS = TimeUnit.SECONDS.toNanos(6);
-
     /** Longer than the time after which the original gives up its writer. */
     private static final long STALL_NS = TimeUnit.SECONDS.toNanos(12);
 
-    private final SiteStream stream;
-    private final long startNs;
+    /** The original repeats a failed step every second. */
+    private static final long FAULT_NS = TimeUnit.SECONDS.toNanos(3);
 
-    /** The request that a command waits for, or null. */
+    private enum State {
+        IDLE,
+        /** The site waits for answers, and copies the frames that the original had at the start. Its writer still runs. */
+        CATCHING_UP,
+        /** The site asks the original for an epoch. From here on, that one can hand over. */
+        ASKING,
+        /** The site has the grant and all frames, and lets the former original acknowledge them. */
+        ENTERING
+    }
+
+    /**
+     * Tells why the original does not hand over.
+     *
+     * @param original the site that is certain to stay the original, or null.
+     */
+    private record Obstacle(String reason, String original) {}
+
+    private final SiteStream stream;
+    private State phase = State.IDLE;
+
+    /** The request that a command waits for. The next fields belong to it. */
     private SiteState.Request pending;
 
-    private boolean asks;
-
-    /** The end that the original had at the start. Its writer stops only when this site has come so far. */
+    private Canvass canvass;
     private long target;
-
     private long progress;
     private long progressNs;
 
     Succession(final SiteStream stream) {
         this.stream = stream;
-        startNs = stream.site.env.clock().nanoTime();
     }
 
     boolean isActive() {
-        return pending != null;
+        return phase != State.IDLE;
+    }
+
+    private boolean isCanvassing() {
+        return phase == State.CATCHING_UP || phase == State.ASKING;
+    }
+
+    boolean isFetching() {
+        return isCanvassing() && canvass.isFetching();
     }
 
     /** Returns the id for which the site asks the original, or null. */
     UUID request() {
-        return pending != null && asks ? pending.id() : null;
+        return phase == State.ASKING ? pending.id() : null;
     }
 
-    void decide(final List<SiteStream.Heard> heard, final long nowNs) throws IOException {
+    long question() {
+        return isCanvassing() ? canvass.question : 0;
+    }
+
+    void decide(final List<Heard> heard, final long nowNs) throws IOException {
         final JournalControl control = stream.served.control;
         final SiteState state = control.state();
         final SiteState.Request request = state.request;
-        final Epoch grant = request == null
-                ? null
-                : heard.stream()
-                        .filter(peer -> stream.served.mayPromote(peer.peer()))
-                        .map(peer -> peer.journal().grant())
-                        .filter(epoch -> epoch != null
-                                && epoch.id().equals(request.id())
-                                && epoch.parent().equals(state.epoch().id()))
-                        .findAny()
-                        .orElse(null);
+        final Heard granter =
+                heard.stream().filter(peer -> grants(peer, state)).findAny().orElse(null);
         // The original has ended with the grant, so this step does not depend on the command.
-        if (grant != null
-                && state.role().isCopy()
-                && state.role().fence() == null
-                && new JournalControl.Position(grant.sequence(), grant.chainHead()).equals(control.durablePosition())) {
-            pending = request;
-            if (stream.isReported()) {
-                try (FrameJournal journal = stream.openJournal()) {
-                    if (journal.next() == grant.sequence()) {
-                        journal.lead(grant);
-                    }
-                }
-                pending = null;
-            }
+        if (granter != null && state.role() instanceof Role.Copy && enter(granter, heard)) {
             return;
         }
         if (request == null || !request.answer().isEmpty() || !SiteLocks.isHeld(stream.directory, SiteLocks.PROMOTE)) {
-            pending = null;
+            phase = State.IDLE;
             return;
         }
-        if (!request.equals(pending)) {
+        if (!isCanvassing() || !request.equals(pending)) {
+            phase = State.CATCHING_UP;
             pending = request;
-            asks = false;
+            canvass = new Canvass(stream, nowNs);
             target = -1;
             progress = -1;
         }
@@ -94,77 +100,160 @@ final class Succession {
             progress = control.durable();
             progressNs = nowNs;
         }
-        final String obstacle = obstacle(state, heard, grant != null, nowNs);
-        if (obstacle != null) {
+        final Obstacle obstacle = obstacle(state, heard, granter, nowNs - progressNs);
+        if (obstacle != null && !(request.isForced() && canvass.awaitsAnswers())) {
             conclude(obstacle);
         }
     }
 
-    /** Returns why the original cannot hand over, or null while it is worth waiting. */
-    private String obstacle(
-            final SiteState state, final List<SiteStream.Heard> heard, final boolean isGranted, final long nowNs) {
-        if (state.role().leads()) {
-            return "this original has lost frames, or has a rival";
-        }
-        final boolean isStalled = nowNs - progressNs >= STALL_NS;
-        final SiteStream.Heard original = heard.stream()
-                .filter(peer -> peer.journal().isOriginal()
-                        && state.lineage.relationOf(peer.journal().lineage()) == Lineage.Relation.SAME)
-                .findAny()
-                .orElse(null);
-        if (state.role().fence() != null) {
-            return isStalled
-                    ? "this site does not follow the latest epoch, "
-                            + state.role().fence().text() + ". The remedy is in: venation link status "
-                            + stream.directory
-                    : null;
-        }
-        if (original != null && pending.id().equals(original.report().refused()) && asks) {
-            return "the original at " + original.peer() + " "
-                    + original.report().refusal();
-        }
-        if (original != null && !stream.served.mayPromote(original.peer())) {
-            return original.peer() + " lacks the permission promote:" + PrintableText.of(stream.name)
-                    + " here, so it cannot hand over";
-        }
-        if (original != null) {
-            target = target < 0 ? original.journal().durable() : target;
-            asks |= progress >= target;
-        }
-        final boolean hasMore = heard.stream()
-                .anyMatch(peer -> state.lineage.relationOf(peer.journal().lineage()) == Lineage.Relation.SAME
-                        && peer.journal().durable() > progress);
-        if (original != null || isGranted || hasMore) {
-            final String failure =
-                    original == null ? "" : stream.served.site(original.peer()).failure();
-            return isStalled
-                    ? "the last frames of the original do not arrive"
-                            + (failure.isEmpty() ? "" : ": " + PrintableText.of(failure))
-                    : null;
-        }
-        final boolean waits = (asks && !pending.isForced()) ? !isStalled : nowNs - startNs < START_NS;
-        return waits ? null : UNREACHABLE;
+    private static boolean grants(final Heard peer, final SiteState state) {
+        final Epoch grant = peer.journal().grant();
+        return grant != null
+                && state.request != null
+                && grant.id().equals(state.request.id())
+                && grant.parent().equals(state.epoch().id())
+                && peer.peer().mayPromote();
     }
 
-    private void conclude(final String obstacle) throws IOException {
-        final SiteState.Request request = pending;
-        pending = null;
-        String answer = obstacle;
-        if (request.isForced()) {
-            stream.stopCopying();
-            if (FrameJournal.hasWriter(stream.directory)) {
-                answer = "a writer runs here. End it first";
-            } else {
-                try (FrameJournal journal = stream.openJournal()) {
-                    journal.lead(journal.nextEpoch(null, Epoch.Cause.TAKE_OVER));
-                    stream.log("took the stream over by force, because " + obstacle);
-                    return;
-                } catch (final StoreException e) {
-                    answer = e.getMessage();
+    /** Returns false while frames before the granted epoch are missing. */
+    private boolean enter(final Heard granter, final List<Heard> heard) throws IOException {
+        final Epoch grant = granter.journal().grant();
+        if (!new JournalControl.Position(grant.sequence(), grant.chainHead())
+                .equals(stream.served.control.durablePosition())) {
+            return false;
+        }
+        phase = State.ENTERING;
+        if (stream.following.isReported()) {
+            final boolean canFollow = heard.stream()
+                    .anyMatch(peer ->
+                            peer.name().equals(granter.name()) && peer.via().isInbound());
+            final String warning = granter.name()
+                    + " cannot follow this site, so it acknowledges nothing. It needs this site as a --peer, a network path to it, and the permission read:"
+                    + PrintableText.of(stream.name) + " here";
+            try (FrameJournal journal = stream.openJournal()) {
+                if (journal.next() == grant.sequence()) {
+                    Promotion.lead(journal, grant, "", canFollow ? List.of() : List.of(warning));
                 }
             }
+            phase = State.IDLE;
         }
-        final SiteState.Request answered = new SiteState.Request(request.id(), request.isForced(), answer);
-        stream.served.control.update(state -> state.request = request.equals(state.request) ? answered : state.request);
+        return true;
+    }
+
+    /** Returns null while it is worth waiting. */
+    private Obstacle obstacle(final SiteState state, final List<Heard> heard, final Heard granter, final long stalledNs)
+            throws IOException {
+        if (state.role().leads()) {
+            return new Obstacle("this original has lost frames, or has a rival", null);
+        }
+        final boolean isStalled = stalledNs >= STALL_NS;
+        if (state.role().fence() != null) {
+            return isStalled
+                    ? new Obstacle(
+                            "this site does not follow the latest epoch, "
+                                    + state.role().fence().text() + ". The remedy is in: venation link status "
+                                    + stream.directory,
+                            null)
+                    : null;
+        }
+        final boolean hasMore = canvass.fetch(heard);
+        final Heard original = heard.stream()
+                .filter(peer -> peer.journal().isOriginal()
+                        && peer.isIn(state)
+                        && peer.peer().mayBeOriginal())
+                .max(Comparator.<Heard, Boolean>comparing(peer -> peer.peer().mayPromote())
+                        .thenComparing(peer -> canvass.hasAnswered(peer.via())))
+                .orElse(null);
+        if (original != null && granter == null) {
+            return ask(original, stalledNs);
+        }
+        if (granter != null || hasMore) {
+            return isStalled ? new Obstacle("the last frames of the original do not arrive", null) : null;
+        }
+        if (phase == State.ASKING && !pending.isForced() ? !isStalled : canvass.awaitsAnswers()) {
+            return null;
+        }
+        return new Obstacle(
+                stream.site.links.stream()
+                        .filter(link -> link.sink().lacksReports())
+                        .findFirst()
+                        .map(
+                                link -> link.name()
+                                        + " runs an earlier release, which cannot hand a stream over. Update Venation there, and start `venation link run`")
+                        .orElse("the original is unreachable, or no peer of this site is the original"),
+                null);
+    }
+
+    /** The site asks only an original that has answered, because the grant must be able to come back. */
+    private Obstacle ask(final Heard original, final long stalledNs) {
+        final String name = original.name();
+        final String fault = original.report().inquiry().fault();
+        if (!fault.isEmpty() && stalledNs >= FAULT_NS) {
+            return new Obstacle("the original at " + name + " cannot use its disk: " + fault, null);
+        }
+        final boolean hasAnswered = canvass.hasAnswered(original.via());
+        if (phase == State.ASKING && pending.id().equals(original.report().refused())) {
+            return new Obstacle(
+                    "the original at " + name + " " + original.report().refusal(), name);
+        }
+        target = hasAnswered && target < 0 ? original.journal().durable() : target;
+        if (hasAnswered && progress >= target) {
+            if (!original.peer().mayPromote()) {
+                return new Obstacle(
+                        name + " lacks the permission promote:" + PrintableText.of(stream.name)
+                                + " here, so it cannot hand over",
+                        name);
+            }
+            phase = State.ASKING;
+        }
+        if (stalledNs < STALL_NS) {
+            return null;
+        }
+        final String failure = original.peer().entry().failure();
+        return progress >= original.journal().durable()
+                ? new Obstacle("the original at " + name + " does not answer", null)
+                : new Obstacle(
+                        "the last frames of the original do not arrive"
+                                + (failure.isEmpty() ? "" : ": " + PrintableText.of(failure)),
+                        hasAnswered && phase == State.CATCHING_UP ? name : null);
+    }
+
+    private void conclude(final Obstacle obstacle) throws IOException {
+        final String refusal = pending.isForced() ? takeOver(obstacle) : obstacle.reason();
+        if (refusal != null) {
+            final String answer = refusal + ". " + whereabouts(obstacle)
+                    + (pending.isForced() || obstacle.original() != null ? "" : Losses.adviseForce(canvass.missing()));
+            stream.served.control.update(state -> state.request = pending.equals(state.request)
+                    ? new SiteState.Request(pending.id(), pending.isForced(), answer)
+                    : state.request);
+        }
+        phase = State.IDLE;
+    }
+
+    private String whereabouts(final Obstacle obstacle) {
+        if (obstacle.original() != null || stream.served.control.state().role().leads()) {
+            return Objects.requireNonNullElse(obstacle.original(), "This site") + " is still the original";
+        }
+        return (phase == State.ASKING
+                        ? "The original can have stopped its writer and handed over. This site then becomes the original as soon as it gets the answer and the last frames"
+                        : "This attempt has changed no role, but it is unknown whether the original has handed over before")
+                + ". To find the original, run `venation link status` at the other sites";
+    }
+
+    /** Returns null, or the reason for a refusal. */
+    private String takeOver(final Obstacle obstacle) throws IOException {
+        stream.following.stop();
+        if (FrameJournal.hasWriter(stream.directory)) {
+            return "a writer runs here. End it first";
+        }
+        try (FrameJournal journal = stream.openJournal()) {
+            final String missing = canvass.missing();
+            Promotion.lead(journal, journal.nextEpoch(null, Epoch.Cause.TAKE_OVER), missing, canvass.warnings());
+            stream.log("took the stream over by force, because " + obstacle.reason()
+                    + (missing.isEmpty() ? "" : ". Given up: " + missing));
+            return null;
+        } catch (final StoreException e) {
+            return e.getMessage();
+        }
     }
 }

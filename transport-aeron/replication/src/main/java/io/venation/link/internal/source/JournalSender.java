@@ -24,6 +24,7 @@ import org.agrona.CloseHelper;
  */
 final class JournalSender implements AutoCloseable {
     private final SourceLane lane;
+    private final Comparison comparison;
     private final JournalControl control;
     private final RepairExchange repair;
     private final JournalReader sent;
@@ -44,11 +45,12 @@ final class JournalSender implements AutoCloseable {
     /** That of a segment with a changed length, which has waited for a repair. */
     private long awaitedSegment = JournalControl.NOT_DAMAGED;
 
-    JournalSender(final SourceLane lane, final RepairExchange repair, final long next, final boolean deduplicates) {
+    JournalSender(final SourceLane lane, final Comparison comparison, final long next) {
         this.lane = lane;
-        this.repair = repair;
+        this.comparison = comparison;
+        repair = comparison.repair;
         this.next = next;
-        this.deduplicates = deduplicates;
+        deduplicates = comparison.request.deduplicates();
         control = lane.stream().control;
         sent = lane.stream().newReader();
     }
@@ -81,12 +83,14 @@ final class JournalSender implements AutoCloseable {
             return 0;
         }
         final int count = sent.read(next, control.durable(), output.slot(0), output.stride());
-        lane.requireSameJournal();
+        comparison.requireStreamable();
         if (count == JournalReader.NOT_KEPT) {
             endAtMissing(sinkDurable);
             return 0;
         }
-        lane.requireCapablePeer(); // the journal raises its format before it has a block
+        lane.dialect()
+                .requireReadable(
+                        control, comparison.stream.name); // the journal raises its format before it has a block
         if (deduplicates) {
             announce(output, count);
         }
@@ -105,8 +109,8 @@ final class JournalSender implements AutoCloseable {
         if (!lane.canSend()) {
             return false;
         }
-        lane.requireCapablePeer();
-        if (!lane.hasOldPeer()) {
+        lane.dialect().requireReadable(control, comparison.stream.name);
+        if (lane.dialect().hasLanes()) {
             lane.begin(new ContentEncoder()).content(LinkProtocol.kind(control.content()));
             lane.send();
         }

@@ -1,5 +1,6 @@
 package io.venation.link.internal.source;
 
+import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
 import io.venation.link.LinkSource;
 import io.venation.link.internal.Environment;
@@ -14,10 +15,10 @@ import io.venation.session.SessionHandler;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.UUID;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -39,8 +40,8 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
     private final List<SourceSession> sessions = new ArrayList<>();
     private final Scrub scrub;
 
-    /** By stream: the last request for a switchover, which only a site can grant. */
-    private final Map<String, UUID> requests = new HashMap<>();
+    /** The connections that have reported. */
+    private final Set<ReportExchange> exchanges = new LinkedHashSet<>();
 
     /** Null if the streams are fixed. */
     private final ReportExchange.Reporter site;
@@ -127,19 +128,44 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
         try {
             final Report.Journal journal = stream == null ? null : stream.describe();
             if (journal != null) {
+                final List<Report> heard = exchanges.stream()
+                        .map(from -> from.received(name))
+                        .filter(Objects::nonNull)
+                        .toList();
                 return new Report(
                         "",
                         Report.Kind.JOURNAL,
                         false,
                         journal,
                         null,
-                        requests.get(name),
-                        "runs `venation link source`, which cannot hand a stream over. Start `venation link run` there");
+                        heard.stream()
+                                .map(Report::request)
+                                .filter(Objects::nonNull)
+                                .findFirst()
+                                .orElse(null),
+                        "runs `venation link source`, which cannot hand a stream over. Start `venation link run` there",
+                        new Report.Inquiry(
+                                0,
+                                heard.stream()
+                                        .map(other -> other.inquiry().question())
+                                        .toList(),
+                                ""));
             }
         } catch (final IOException e) {
             stream.report(e);
         }
         return Report.of("", names.contains(name) ? Report.Kind.UNKNOWN : Report.Kind.NOTHING);
+    }
+
+    @Override
+    public byte[] frames(final String name, final JournalControl.Position start) {
+        final SourceStream stream = find(name);
+        try {
+            return stream == null ? new byte[0] : stream.frames(start);
+        } catch (final IOException e) {
+            stream.report(e);
+            return new byte[0];
+        }
     }
 
     @Override
@@ -153,9 +179,9 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
         if (stream != null
                 && report.journal() != null
                 && report.journal().streamId().equals(stream.control.header().streamId())) {
-            requests.put(name, report.request());
+            exchanges.add(from);
             try {
-                stream.meet(from.peer(), report.journal().lineage());
+                stream.peers.named(from.peer()).onReport(report.journal(), from.dialect());
             } catch (final IOException e) {
                 stream.report(e);
             }
@@ -164,7 +190,7 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
 
     @Override
     public void onEnd(final ReportExchange from) {
-        // this source keeps no reports
+        exchanges.remove(from);
     }
 
     /** Returns the handler for the channel of a new sink. */

@@ -13,6 +13,8 @@ import io.venation.link.internal.wire.ReportExchange;
 import io.venation.receipt.Suite;
 import io.venation.session.SessionException;
 import io.venation.session.internal.FrameOutput;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -111,7 +113,7 @@ final class SourceSession extends LinkSession<SourceLane> {
     @Override
     public void onOpen() {
         access = new StreamAccess(streams, reporter, env, channel.node());
-        output = new FrameOutput(channel, hasOldPeer(), env.totals());
+        output = new FrameOutput(channel, !dialect().hasLanes(), env.totals());
 
         line = channel.line();
         beatNs = env.clock().nanoTime();
@@ -187,7 +189,7 @@ final class SourceSession extends LinkSession<SourceLane> {
                     }
                     lane.onBeat(isMeasured() ? line : null, roundTripNs, nowNs - beatNs);
                     hasStream = true;
-                } catch (final SessionException e) {
+                } catch (final IOException | UncheckedIOException | SessionException e) {
                     fail(lane, e);
                 }
             }
@@ -250,8 +252,10 @@ final class SourceSession extends LinkSession<SourceLane> {
         }
         if (lane.stream() == null) {
             log.accept(event(failure));
-        } else {
+        } else if (lane.hasStreamed()) {
             lane.stream().report(event(failure));
+        } else {
+            lane.stream().reportLasting(event(failure));
         }
     }
 

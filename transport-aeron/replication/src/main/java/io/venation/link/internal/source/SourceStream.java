@@ -1,7 +1,9 @@
 package io.venation.link.internal.source;
 
 import io.venation.file.FileCommitter;
+import io.venation.frame.OffHeap;
 import io.venation.frame.PrintableText;
+import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
@@ -11,36 +13,37 @@ import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
 import io.venation.journal.StreamContent;
 import io.venation.journal.UnprovenReceipts;
-import io.venation.journal.internal.Alert;
-import io.venation.journal.internal.Epoch;
-import io.venation.journal.internal.Fields;
-import io.venation.journal.internal.Lineage;
-import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.LinkSource;
 import io.venation.link.internal.Environment;
+import io.venation.link.internal.peer.Peer;
+import io.venation.link.internal.peer.Peers;
 import io.venation.link.internal.proof.HeadSigner;
 import io.venation.link.internal.proof.Signers;
 import io.venation.link.internal.read.MessageSearch;
-import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.RefusedDatagrams;
 import io.venation.link.internal.wire.Report;
 import io.venation.link.internal.write.Originals;
-import io.venation.security.TrustedNodes;
+import io.venation.session.SessionException;
 import io.venation.store.StoreException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** One journal of a {@link LinkSource}, with the state that its sinks share. One thread: that of the source. */
 public final class SourceStream implements AutoCloseable {
+    private static final long REPEAT_NS = TimeUnit.MINUTES.toNanos(1);
+
     public final String name;
     public final Path directory;
     public final JournalControl control;
+    public final Peers peers;
 
     final AloneWatch alone = new AloneWatch();
 
@@ -48,9 +51,12 @@ public final class SourceStream implements AutoCloseable {
     private final Retention retention;
     private final Consumer<String> log;
     private final Signers signers;
-    private final Map<String, SourceLane> sinks = new HashMap<>();
+
+    /** When each lasting problem was last logged. */
+    private final Map<String, Long> loggedNs = new HashMap<>();
+
     /** All sites of the journal at the last check, also the unreachable ones. */
-    private final Map<String, PeerStatus> sites = new HashMap<>();
+    private List<Peer> sites = List.of();
 
     private final RefusedDatagrams refused = new RefusedDatagrams();
     private UnprovenReceipts unproven = new UnprovenReceipts();
@@ -95,7 +101,8 @@ public final class SourceStream implements AutoCloseable {
                     "is the tail of a rewound journal, which no sink can copy. Read it: venation link read "
                             + directory);
         }
-        control.peers().forEach(peer -> peer.streaming(false));
+        peers = new Peers(env, directory, name, control, log);
+        peers.list().forEach(peer -> peer.entry().streaming(false));
 
         generation = control.generation();
         signer = signers.add(directory, control, log);
@@ -119,8 +126,7 @@ public final class SourceStream implements AutoCloseable {
                     report("another site has caught up, so acks=all waits for it again");
                 }
                 retention.apply(directory, control, env.epochClock().time(), TimeUnit.NANOSECONDS.toMillis(nowNs), log);
-                sites.clear();
-                control.peers().forEach(site -> sites.put(site.name(), site));
+                sites = peers.list();
             }
         } catch (final IOException e) {
             report(e);
@@ -133,7 +139,7 @@ public final class SourceStream implements AutoCloseable {
         } catch (final StoreException e) {
             loss = e;
             signers.remove(signer);
-            sites.clear();
+            sites = List.of();
         }
         return loss == null;
     }
@@ -187,122 +193,53 @@ public final class SourceStream implements AutoCloseable {
                         state.role().fence() != null,
                         control.durable(),
                         messageCount(),
-                        state.role().grant())
+                        state.role().grant(),
+                        control.first(),
+                        peers.own.facts())
                 : null;
     }
 
-    /**
-     * Notes the epoch of a peer. A later one stops this site's writer and its acknowledgements, if the peer may promote the stream.
-     *
-     * @return how the peer's epoch relates to this site's.
-     */
-    public Lineage.Relation meet(final String peer, final Lineage lineage) throws IOException {
-        final SiteState state = control.state();
-        final Lineage.Relation relation = state.lineage.relationOf(lineage);
-        final PeerStatus status = site(peer);
-        status.met(LinkProtocol.EPOCHS_VERSION, lineage.last().id());
-        if ((relation == Lineage.Relation.NEWER || relation == Lineage.Relation.CONFLICT) && !mayPromote(peer)) {
-            alert(peer, Alert.NOT_PERMITTED);
-        } else if (relation == Lineage.Relation.NEWER
-                && (state.role().fence() == null
-                        || state.role().fence().number() < lineage.last().number())) {
-            control.update(own -> own.apply(new Role.Fence(lineage)));
-            alert(peer, null);
-            report(peer + " is in the later epoch " + lineage.last().text()
-                    + ", so this site acknowledges nothing more in epoch "
-                    + state.epoch().text());
-        } else if ((relation == Lineage.Relation.CONFLICT
-                        || (relation == Lineage.Relation.NEWER
-                                && isRival(state.role().fence(), lineage.last())))
-                && !state.hasAbandoned(lineage.last().id())) {
-            alert(peer, Alert.CONFLICT);
-        } else if (relation == Lineage.Relation.OLDER
-                || (relation == Lineage.Relation.SAME && status.alert() == Alert.CONFLICT)) {
-            alert(peer, null);
-        }
-        return relation;
+    /** Notes that this original has had frames that it has lost. The writer stops until they are back. */
+    void expectFrames(final JournalControl.Position end, final boolean hasMessages) throws IOException {
+        control.force(); // the alert keeps the repair from trusting that end
+        control.update(state -> {
+            state.end = end.sequence() > state.end.sequence() ? end : state.end;
+            state.hasMessages |= hasMessages && !control.isContentDecided();
+        });
+        FrameJournal.recover(directory, env.kernels(), env.epochClock());
     }
 
-    /** Returns whether an epoch is known to be no ancestor of the fence, and not the fence itself. */
-    private static boolean isRival(final Epoch fence, final Epoch epoch) {
-        return fence.number() - epoch.number() <= 1
-                && !fence.id().equals(epoch.id())
-                && !fence.parent().equals(epoch.id());
-    }
-
-    /** Notes that a site of this epoch has frames that this original has lost. The writer stops until they are back. */
-    void onLostFrames(final String peer, final JournalControl.Position end, final boolean hasMessages)
-            throws IOException {
-        alert(peer, Alert.ROLLED_BACK);
-        if (mayPromote(peer) && end.sequence() <= Fields.SEQUENCE_LIMIT) {
-            control.force(); // the alert keeps the repair from trusting that end
-            control.update(state -> {
-                state.end = end.sequence() > state.end.sequence() ? end : state.end;
-                state.hasMessages |= hasMessages && !control.isContentDecided();
-            });
-            FrameJournal.recover(directory, env.kernels(), env.epochClock());
-        }
-    }
-
-    public boolean mayPromote(final String peer) {
-        return env.trust().mayPromote(peer, name);
-    }
-
-    /** Returns the entry of a site, which is new if there was none. */
-    public PeerStatus site(final String peer) {
-        final PeerStatus known = sites.get(peer);
-        if (known != null && known.isIntact()) {
-            return known;
-        }
-        sites.put(peer, control.peer(peer));
-        return sites.get(peer);
-    }
-
-    /** Shows a disagreement with a site, or removes it with null. */
-    public void alert(final String peer, final Alert alert) {
-        if (site(peer).alert() != alert) {
-            site(peer).alert(alert);
-            if (alert != null) {
-                report(alert.text(peer, name));
+    /** Returns up to 16 intact sealed frames after a position, or none if the journal does not continue it. */
+    byte[] frames(final JournalControl.Position start) throws IOException {
+        final long next = start.sequence();
+        final ByteArrayOutputStream frames = new ByteArrayOutputStream();
+        final byte[] frame = new byte[SealedFrameLayout.LENGTH];
+        try (JournalReader reader = newReader()) {
+            if (next >= control.first()
+                    && next < control.durable()
+                    && start.chainHead().equals(reader.chainHead(next))) {
+                final long end = Math.min(control.durable(), next + JournalReader.BATCH_LIMIT);
+                for (long sequence = next; sequence < end && reader.readIntact(sequence); sequence++) {
+                    OffHeap.get(reader.address(), frame, 0, frame.length);
+                    frames.writeBytes(frame);
+                }
             }
         }
+        return frames.toByteArray();
     }
 
-    /** Registers a sink. A former lane of the same sink ends. The text of the path ends the line in the log. */
-    PeerStatus enter(final String sink, final SourceLane lane, final String pathText) {
-        final SourceLane former = sinks.put(sink, lane);
-        if (former != null) {
-            former.replace();
+    void requireInPlace() {
+        if (loss != null) {
+            throw new SessionException(loss.getMessage());
         }
-        report("sink " + sink + ": connected" + pathText);
-        if (env.keys() != null && !control.isCopy()) { // a site that a user has renamed must not count twice
-            final TrustedNodes trusted = env.keys().trustedOrNone();
-            // If the file of trusted nodes is unreadable, it lacks this sink too.
-            control.peers().stream()
-                    .filter(peer -> trusted.find(sink) != null && trusted.find(peer.name()) == null)
-                    .forEach(peer -> peer.durable(0, peer.heardMs()));
-        }
-        return site(sink);
-    }
-
-    /** Shows why a known sink receives no frames. */
-    void onRefusal(final String sink, final String reason) {
-        final PeerStatus known = sites.get(sink);
-        if (known != null && known.isIntact() && !known.isStreaming()) {
-            known.failure(reason);
-        }
-    }
-
-    void leave(final String sink, final SourceLane lane) {
-        sinks.remove(sink, lane);
     }
 
     /** Returns whether a peer of the journal is a connected sink. At a relay, the peers include its own source. */
     public boolean streamsTo(final PeerStatus peer) {
-        return peer.isStreaming() && sinks.containsKey(peer.name());
+        return peer.isStreaming() && peers.isFollower(peer.name());
     }
 
-    public Map<String, PeerStatus> sites() {
+    public List<Peer> sites() {
         return sites;
     }
 
@@ -335,7 +272,16 @@ public final class SourceStream implements AutoCloseable {
     }
 
     public void report(final IOException error) {
-        report(directory + ": " + FileCommitter.reason(error));
+        reportLasting(directory + ": " + FileCommitter.reason(error));
+    }
+
+    /** Logs a problem that each attempt has, once a minute. */
+    void reportLasting(final String problem) {
+        final long nowNs = env.clock().nanoTime();
+        loggedNs.values().removeIf(timeNs -> nowNs - timeNs >= REPEAT_NS);
+        if (loggedNs.putIfAbsent(problem, nowNs) == null) {
+            report(problem);
+        }
     }
 
     public void report(final String event) {

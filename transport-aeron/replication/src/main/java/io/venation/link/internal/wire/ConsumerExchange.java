@@ -37,6 +37,14 @@ import org.agrona.DirectBuffer;
 public final class ConsumerExchange implements AutoCloseable {
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    /** Names the other end of the lane. */
+    public enum Sender {
+        SINK,
+        COPY,
+        ORIGINAL
+    }
+
+    private final Sender sender;
     private final Lane lane;
     private final Environment env;
     private final JournalControl control;
@@ -59,7 +67,12 @@ public final class ConsumerExchange implements AutoCloseable {
     private long lookedNs;
 
     public ConsumerExchange(
-            final Lane lane, final Environment env, final JournalControl control, final Consumer<String> log) {
+            final Lane lane,
+            final Sender sender,
+            final Environment env,
+            final JournalControl control,
+            final Consumer<String> log) {
+        this.sender = sender;
         this.lane = lane;
         this.env = env;
         this.control = control;
@@ -68,7 +81,7 @@ public final class ConsumerExchange implements AutoCloseable {
         lookedNs = env.clock().nanoTime() - LOOK_NS;
     }
 
-    /** Takes a position of the peer, if it may change this site's. */
+    /** Takes a position of the peer. Without the permission to promote, only a source can pass on one, and only that of the original. */
     public void onMessage(
             final MessageHeaderDecoder header, final DirectBuffer buffer, final int offset, final boolean isPermitted) {
         final ConsumerPositionDecoder message =
@@ -86,18 +99,23 @@ public final class ConsumerExchange implements AutoCloseable {
         } catch (final IOException _) {
             throw LinkProtocol.violation("the position of a consumer is malformed");
         }
-        if (isPermitted
+        final boolean isFromOriginal = position.origin().isFromOriginal()
+                || (sender != Sender.SINK && !lane.dialect().hasIdentities());
+        if ((isPermitted || (sender != Sender.SINK && isFromOriginal))
                 && position.epochId().equals(control.state().epoch().id())
                 && !position.equals(sent.get(name))
                 && (unstored.size() < SharedFile.CONSUMER_LIMIT || unstored.containsKey(name))) {
-            unstored.put(name, position);
+            unstored.put(
+                    name,
+                    position.via(
+                            isFromOriginal, isPermitted && position.origin().isPermitted()));
         }
     }
 
     /** Sends and stores the changed positions, and returns the work done. */
     public int doWork() {
         final long nowNs = env.clock().nanoTime();
-        if (nowNs - lookedNs >= LOOK_NS && lane.hasEpochs()) {
+        if (nowNs - lookedNs >= LOOK_NS && lane.dialect().hasEpochs()) {
             lookedNs = nowNs;
             readChanges();
             requestStore();
@@ -134,10 +152,14 @@ public final class ConsumerExchange implements AutoCloseable {
     private void read(final String name) {
         try {
             final SharedFile file = new SharedFile(lane.directory(), control, name);
-            final SharedPosition position = file.exists() ? file.read() : null;
+            final SharedPosition stored = file.exists() ? file.read() : null;
+            final SharedPosition position = stored == null || control.isCopy() ? stored : stored.via(true, true);
             if (position == null) {
                 sent.remove(name); // the peer's next position heals the file
-            } else if (!position.equals(sent.get(name))) {
+            } else if (!position.equals(sent.get(name))
+                    && (position.origin().isPermitted()
+                            || sender == Sender.SINK
+                            || lane.dialect().hasIdentities())) {
                 unsent.put(name, position);
             }
         } catch (final IOException e) {
@@ -171,7 +193,8 @@ public final class ConsumerExchange implements AutoCloseable {
     private void storeAll(final Path directory) {
         try (JournalControl own = JournalControl.open(directory)) {
             if (own.header().streamId().equals(streamId)) {
-                unstored.forEach((name, position) -> store(new SharedFile(directory, own, name), name, position));
+                unstored.forEach(
+                        (name, position) -> store(new SharedFile(directory, own, name), own.isCopy(), name, position));
             }
         } catch (final IOException e) {
             failure = e;
@@ -180,14 +203,14 @@ public final class ConsumerExchange implements AutoCloseable {
         }
     }
 
-    private void store(final SharedFile file, final String name, final SharedPosition position) {
+    private void store(final SharedFile file, final boolean isCopy, final String name, final SharedPosition position) {
         try {
-            if (file.update(
-                            position,
-                            false,
-                            UUID::randomUUID,
-                            (stored, offered, _) -> stored == null ? offered : stored.merge(offered))
-                    != null) {
+            // An original takes a position that is not permitted only in place of a damaged one.
+            final boolean isIgnored =
+                    !isCopy && !position.origin().isPermitted() && (!file.exists() || file.read() != null);
+            if (isIgnored
+                    || file.update(position, false, UUID::randomUUID, (stored, offered, _) -> merge(stored, offered))
+                            != null) {
                 unstored.remove(name, position);
             }
         } catch (final StoreException e) { // another attempt would fail too
@@ -196,6 +219,16 @@ public final class ConsumerExchange implements AutoCloseable {
         } catch (final IOException e) {
             failure = e;
         }
+    }
+
+    /** A copy that may become the original drops what has come through other sites, when the original itself sends a position. */
+    private SharedPosition merge(final SharedPosition stored, final SharedPosition offered) {
+        return stored == null
+                        || (sender == Sender.ORIGINAL
+                                && offered.origin().isPermitted()
+                                && !stored.origin().isPermitted())
+                ? offered
+                : stored.merge(offered);
     }
 
     private void reportFailure() {

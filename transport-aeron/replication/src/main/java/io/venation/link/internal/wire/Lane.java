@@ -36,14 +36,8 @@ public abstract class Lane {
         return link.channel();
     }
 
-    /** Returns whether the peer has only the first version of the protocol. */
-    public final boolean hasOldPeer() {
-        return link.hasOldPeer();
-    }
-
-    /** Returns whether the peer knows epochs. */
-    public final boolean hasEpochs() {
-        return link.hasEpochs();
+    public final Dialect dialect() {
+        return link.dialect();
     }
 
     /** Returns whether {@link #begin} may follow. Call it only if a message is due, because it can send a LaneSwitch. */

@@ -16,8 +16,10 @@ import io.venation.session.ControlText;
 import io.venation.session.ControlWriter;
 import io.venation.session.Protocol;
 import io.venation.session.SessionException;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -38,12 +40,6 @@ public final class LinkProtocol {
     public static final long SOURCE_SILENCE_NS = TimeUnit.SECONDS.toNanos(5);
     /** The source disconnects a sink that is silent for so long. Longer, because a sink waits for its disk. */
     public static final long SINK_SILENCE_NS = TimeUnit.SECONDS.toNanos(10);
-
-    /** First version with lanes, short frames, names of streams, messages and failback. */
-    static final int LANES_VERSION = 2;
-
-    /** First version with epochs and reports. */
-    public static final int EPOCHS_VERSION = 3;
 
     /** Most streams of one source or sink. */
     public static final int STREAM_LIMIT = 1_024;
@@ -107,15 +103,24 @@ public final class LinkProtocol {
         return lineage == null ? new byte[0] : Fields.encode(lineage::write);
     }
 
-    /** Decodes a lineage from the peer. Returns null if it has sent none. */
-    public static Lineage lineage(final int length, final ControlText.Getter field) {
+    @FunctionalInterface
+    interface Decoder<T> {
+        T read(DataInputStream in) throws IOException;
+    }
+
+    /** Decodes a field from the peer. Returns a default if the field is empty. */
+    static <T> T decode(final int length, final ControlText.Getter field, final Decoder<T> decoder, final T absent) {
+        final byte[] bytes = ControlText.bytes(length, ControlWriter.MESSAGE_LIMIT, field);
         try {
-            return length == 0
-                    ? null
-                    : Lineage.read(Fields.decoder(ControlText.bytes(length, ControlWriter.MESSAGE_LIMIT, field)));
+            return length == 0 ? absent : decoder.read(Fields.decoder(bytes));
         } catch (final IOException e) {
-            throw violation("the epochs are malformed: " + e.getMessage());
+            throw violation("the description of a journal is malformed: " + e.getMessage());
         }
+    }
+
+    /** Returns the name of the stream in a directory. */
+    public static String streamName(final Path directory) {
+        return String.valueOf(directory.toAbsolutePath().normalize().getFileName());
     }
 
     public static BooleanType flag(final boolean value) {

@@ -1,7 +1,8 @@
 package io.venation.link.internal.wire;
 
 import io.venation.codec.link.BooleanType;
-import io.venation.codec.link.ContentDecoder;
+import io.venation.codec.link.FetchPartDecoder;
+import io.venation.codec.link.FetchRequestDecoder;
 import io.venation.codec.link.LaneEndDecoder;
 import io.venation.codec.link.LaneEndEncoder;
 import io.venation.codec.link.LaneSwitchDecoder;
@@ -81,12 +82,8 @@ public abstract class LinkSession<L extends Lane> implements SessionHandler {
     /** Logs a change of the network path. */
     public abstract void onPathChange(String event);
 
-    public final boolean hasOldPeer() {
-        return channel().version() < LinkProtocol.LANES_VERSION;
-    }
-
-    public final boolean hasEpochs() {
-        return channel().version() >= LinkProtocol.EPOCHS_VERSION;
+    public final Dialect dialect() {
+        return Dialect.of(channel().version());
     }
 
     /** Returns the id of the latest lane, or -1. */
@@ -147,8 +144,7 @@ public abstract class LinkSession<L extends Lane> implements SessionHandler {
     public final void onMessage(final MessageHeaderDecoder header, final DirectBuffer buffer, final int offset) {
         channel().progressed();
         pathWatch.onHeard();
-        if ((hasOldPeer() && header.templateId() >= ContentDecoder.TEMPLATE_ID)
-                || (!hasEpochs() && header.templateId() >= SiteReportDecoder.TEMPLATE_ID)) {
+        if (!dialect().knows(header.templateId())) {
             throw LinkProtocol.unknown(header);
         }
         switch (header.templateId()) {
@@ -172,6 +168,8 @@ public abstract class LinkSession<L extends Lane> implements SessionHandler {
                 reports()
                         .onMessage(
                                 new SiteReportDecoder().wrap(buffer, offset, header.blockLength(), header.version()));
+            case FetchRequestDecoder.TEMPLATE_ID, FetchPartDecoder.TEMPLATE_ID ->
+                reports().fetch.onMessage(header, buffer, offset);
             default -> deliver(header, buffer, offset);
         }
     }

@@ -1,6 +1,7 @@
 package io.venation.link.internal.wire;
 
 import io.venation.frame.PrintableText;
+import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Fields;
@@ -8,7 +9,9 @@ import io.venation.journal.internal.Lineage;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.UUID;
 
 /**
@@ -21,9 +24,56 @@ import java.util.UUID;
  * @param request id of the epoch for which the site asks the original, or null.
  * @param refused id of a request that this original refuses, or null.
  * @param refusal the reason, or an empty text.
+ * @param inquiry the questions of promotions.
  */
 public record Report(
-        String site, Kind kind, boolean rewinds, Journal journal, UUID request, UUID refused, String refusal) {
+        String site,
+        Kind kind,
+        boolean rewinds,
+        Journal journal,
+        UUID request,
+        UUID refused,
+        String refusal,
+        Inquiry inquiry) {
+    /**
+     * Lets a promotion tell a new report from one that was sent before it began.
+     *
+     * @param question a random number while this site is being promoted, otherwise 0.
+     * @param answered the questions that this site had received when it made the report.
+     * @param fault    the error that has ended its last decision, or an empty text.
+     */
+    public record Inquiry(long question, List<Long> answered, String fault) {
+        private static final int FAULT_LIMIT = 200;
+        static final Inquiry NONE = new Inquiry(0, List.of(), "");
+
+        public Inquiry {
+            answered = answered.stream()
+                    .filter(id -> id != 0)
+                    .distinct()
+                    .limit(JournalControl.PEER_LIMIT)
+                    .toList();
+            fault = PrintableText.of(fault.substring(0, Math.min(fault.length(), FAULT_LIMIT)));
+        }
+
+        private void write(final DataOutput out) throws IOException {
+            out.writeLong(question);
+            out.writeByte(answered.size());
+            for (final long id : answered) {
+                out.writeLong(id);
+            }
+            out.writeUTF(fault);
+        }
+
+        private static Inquiry read(final DataInput in) throws IOException {
+            final long question = in.readLong();
+            final List<Long> answered = new ArrayList<>();
+            for (int count = in.readUnsignedByte(); count > 0; count--) {
+                answered.add(in.readLong());
+            }
+            return new Inquiry(question, answered, in.readUTF());
+        }
+    }
+
     /** What a site has. The order is that of the codes in the message. */
     public enum Kind {
         JOURNAL,
@@ -42,6 +92,7 @@ public record Report(
      * @param durable      end of its durable frames.
      * @param messageCount messages in them, or -1.
      * @param grant        the epoch that the site has granted to a successor, or null.
+     * @param first        its first kept frame.
      */
     public record Journal(
             UUID streamId,
@@ -50,7 +101,9 @@ public record Report(
             boolean isFenced,
             long durable,
             long messageCount,
-            Epoch grant) {
+            Epoch grant,
+            long first,
+            SiteFacts site) {
         /** Returns whether the site is the original, as far as it knows. */
         public boolean isOriginal() {
             return !isCopy && !isFenced;
@@ -59,11 +112,11 @@ public record Report(
 
     /** Returns the report of a site without a journal. */
     public static Report of(final String site, final Kind kind) {
-        return new Report(site, kind, false, null, null, null, "");
+        return new Report(site, kind, false, null, null, null, "", Inquiry.NONE);
     }
 
     @SuppressWarnings("EnumOrdinal") // the order is part of the protocol
-    void write(final DataOutput out) throws IOException {
+    void write(final DataOutput out, final Dialect dialect) throws IOException {
         out.writeUTF(site);
         out.writeByte(kind.ordinal());
         out.writeBoolean(rewinds);
@@ -77,6 +130,10 @@ public record Report(
             if (Fields.writePresence(out, journal.grant())) {
                 journal.grant().write(out);
             }
+            if (dialect.hasIdentities()) {
+                out.writeLong(journal.first());
+                journal.site().write(out);
+            }
         }
         for (final UUID id : Arrays.asList(request, refused)) {
             if (Fields.writePresence(out, id)) {
@@ -84,10 +141,13 @@ public record Report(
             }
         }
         out.writeUTF(refusal);
+        if (dialect.hasIdentities()) {
+            inquiry.write(out);
+        }
     }
 
     @SuppressWarnings("EnumOrdinal") // the order is part of the protocol
-    static Report read(final DataInput in) throws IOException {
+    static Report read(final DataInput in, final Dialect dialect) throws IOException {
         final String site = in.readUTF();
         final Kind kind = Kind.values()[Math.min(in.readUnsignedByte(), Kind.UNKNOWN.ordinal())];
         final boolean rewinds = in.readBoolean();
@@ -100,7 +160,9 @@ public record Report(
                         in.readBoolean(),
                         Fields.readCount(in, Fields.SEQUENCE_LIMIT),
                         Math.max(PeerStatus.UNKNOWN, in.readLong()),
-                        in.readBoolean() ? Epoch.read(in) : null);
+                        in.readBoolean() ? Epoch.read(in) : null,
+                        dialect.hasIdentities() ? Fields.readCount(in, Fields.SEQUENCE_LIMIT) : 0,
+                        dialect.hasIdentities() ? SiteFacts.read(in) : SiteFacts.UNKNOWN);
         return new Report(
                 site,
                 kind,
@@ -108,6 +170,7 @@ public record Report(
                 journal,
                 in.readBoolean() ? Fields.readId(in) : null,
                 in.readBoolean() ? Fields.readId(in) : null,
-                PrintableText.of(in.readUTF()));
+                PrintableText.of(in.readUTF()),
+                dialect.hasIdentities() ? Inquiry.read(in) : Inquiry.NONE);
     }
 }

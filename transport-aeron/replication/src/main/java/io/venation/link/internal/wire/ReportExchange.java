@@ -2,6 +2,7 @@ package io.venation.link.internal.wire;
 
 import io.venation.codec.link.SiteReportDecoder;
 import io.venation.codec.link.SiteReportEncoder;
+import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Fields;
 import io.venation.session.ControlText;
@@ -26,6 +27,9 @@ public final class ReportExchange {
 
         Report report(String stream);
 
+        /** Returns up to 16 sealed frames after a position. Returns none if the journal does not continue it. */
+        byte[] frames(String stream, JournalControl.Position start);
+
         /** Returns a number that changes with each report. */
         long version();
 
@@ -34,6 +38,8 @@ public final class ReportExchange {
         /** Drops the reports of a connection that has ended. */
         void onEnd(ReportExchange from);
     }
+
+    public final FrameFetch fetch;
 
     private final LinkSession<?> link;
     private final Reporter reporter;
@@ -47,11 +53,27 @@ public final class ReportExchange {
     private final Map<String, Report> received = new HashMap<>();
     private long sentVersion = -1;
     private String peer;
+    private boolean isSelf;
 
     public ReportExchange(final LinkSession<?> link, final Reporter reporter, final Predicate<String> mayRead) {
         this.link = link;
         this.reporter = reporter;
         this.mayRead = mayRead;
+        fetch = new FrameFetch(link, reporter);
+    }
+
+    public Dialect dialect() {
+        return link.dialect();
+    }
+
+    /** Returns whether the peer has opened the connection. Only then can it follow this site. */
+    public boolean isInbound() {
+        return mayRead != null;
+    }
+
+    /** Returns whether both ends of the connection are this site. */
+    public boolean isSelf() {
+        return isSelf;
     }
 
     /** Returns the name of the peer; null before its first report. */
@@ -68,8 +90,10 @@ public final class ReportExchange {
         final String stream = LinkProtocol.text(message.streamLength(), message::getStream);
         final Report report;
         try {
-            report = Report.read(Fields.decoder(
-                    ControlText.bytes(message.reportLength(), ControlWriter.MESSAGE_LIMIT, message::getReport)));
+            report = Report.read(
+                    Fields.decoder(
+                            ControlText.bytes(message.reportLength(), ControlWriter.MESSAGE_LIMIT, message::getReport)),
+                    dialect());
         } catch (final IOException e) {
             throw LinkProtocol.violation("a report is malformed: " + e.getMessage());
         }
@@ -85,7 +109,8 @@ public final class ReportExchange {
             refresh();
         }
         peer = peer.isEmpty() ? link.channel().address() : peer;
-        if (mayRead == null || mayRead.test(stream)) {
+        isSelf = dialect().hasIdentities() && message.process() == link.env.processId();
+        if (!isSelf && (mayRead == null || mayRead.test(stream))) {
             received.put(stream, report);
             reporter.onReport(this, stream, report);
         }
@@ -93,14 +118,15 @@ public final class ReportExchange {
 
     /** Compares all reports again, for example because the permissions have changed. */
     public void refresh() {
+        received.keySet().removeIf(stream -> mayRead != null && !mayRead.test(stream));
         sentVersion = -1;
     }
 
     /** Sends the changed reports, and returns the work done. */
     public int doWork() {
         final long version = reporter.version();
-        if (version == sentVersion || link.channel().version() < LinkProtocol.EPOCHS_VERSION) {
-            return 0;
+        if (version == sentVersion || !dialect().hasEpochs()) {
+            return fetch.doWork();
         }
         if (mayRead == null) {
             reporter.names().forEach(stream -> sent.putIfAbsent(stream, null));
@@ -115,9 +141,10 @@ public final class ReportExchange {
                     return work;
                 }
                 final byte[] stream = LinkProtocol.bytes(last.getKey());
-                final byte[] bytes = Fields.encode(report::write);
+                final byte[] bytes = Fields.encode(out -> report.write(out, dialect()));
                 link.channel()
                         .begin(new SiteReportEncoder())
+                        .process(link.env.processId())
                         .putStream(stream, 0, stream.length)
                         .putReport(bytes, 0, bytes.length);
                 link.send();

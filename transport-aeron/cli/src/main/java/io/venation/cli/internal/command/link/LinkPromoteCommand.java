@@ -80,6 +80,7 @@ public final class LinkPromoteCommand extends StorageCommand {
                                     ? "the former original can have data that it had not replicated"
                                     : result.missing() + ". They are given up"));
         }
+        result.warnings().forEach(warning -> console().error("warning: " + warning));
         final Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("epoch", result.epoch().number());
         fields.put("epoch_id", result.epoch().id().toString());
@@ -87,6 +88,7 @@ public final class LinkPromoteCommand extends StorageCommand {
         fields.put("forced", wasForced);
         fields.put("alone", isAlone);
         fields.put("missing", result.missing());
+        fields.put("warnings", result.warnings());
         console()
                 .line(
                         json()

@@ -15,7 +15,7 @@ import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.Role;
 import io.venation.link.StreamStatus;
-import io.venation.link.internal.wire.LinkProtocol;
+import io.venation.link.internal.wire.Dialect;
 import io.venation.metrics.Metric;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -47,7 +47,7 @@ final class LinkStatusTest {
 
     private static PeerStatus meet(final JournalControl control, final String name) {
         final PeerStatus peer = control.peer(name);
-        peer.met(LinkProtocol.EPOCHS_VERSION, control.state().epoch().id());
+        peer.met(Dialect.IDENTITIES.version, control.state().epoch().id());
         return peer;
     }
 

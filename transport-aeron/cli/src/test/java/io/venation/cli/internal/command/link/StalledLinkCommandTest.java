@@ -11,7 +11,7 @@ import io.venation.cli.internal.text.StatusJson;
 import io.venation.cli.internal.text.TopScreen;
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
-import io.venation.link.internal.wire.LinkProtocol;
+import io.venation.link.internal.wire.Dialect;
 import io.venation.metrics.Metric;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ final class StalledLinkCommandTest {
 
     private PeerStatus connect(final String name, final long durable) {
         final PeerStatus peer = control.peer(name);
-        peer.met(LinkProtocol.EPOCHS_VERSION, control.state().epoch().id());
+        peer.met(Dialect.IDENTITIES.version, control.state().epoch().id());
         peer.durable(durable, System.currentTimeMillis());
         peer.streaming(true);
         return peer;

@@ -1,0 +1,99 @@
+package io.venation.link.internal.peer;
+
+import io.venation.journal.JournalControl;
+import io.venation.journal.PeerStatus;
+import io.venation.journal.StreamContent;
+import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.Watermark;
+import io.venation.link.internal.Trust;
+import io.venation.link.internal.read.MessageSearch;
+import io.venation.link.internal.wire.FollowRequest;
+import java.io.IOException;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+/** Records which frames a peer has confirmed in one lane, and decides whether they count. One thread. */
+public final class Follower {
+    private static final long LATE_CHECK_NS = TimeUnit.SECONDS.toNanos(1);
+
+    enum State {
+        /** It lacks frames for which a writer can still wait. Acknowledgements are cumulative, so none of its frames count. */
+        LATE,
+        COUNTING,
+        /** The same site has opened another lane. */
+        REPLACED
+    }
+
+    public final Peer peer;
+
+    final long directoryTag;
+    final long keyTag;
+    final long process;
+
+    private final Peers all;
+    private final long first;
+    private State state;
+    private long checkedNs;
+
+    Follower(final Peers all, final Peer peer, final FollowRequest request, final long next) throws IOException {
+        this.all = all;
+        this.peer = peer;
+        directoryTag = request.site().tag();
+        keyTag = peer.key();
+        process = request.process();
+        first = request.isEmpty() || next != request.next()
+                ? next
+                : request.site().first();
+        checkedNs = all.env.clock().nanoTime();
+        final boolean continues =
+                peer.entry().hasIdentity(directoryTag, keyTag) && peer.entry().confirmed() >= first;
+        state = continues || hasAwaitedFrames() ? State.COUNTING : State.LATE;
+    }
+
+    /** A message can begin before the first frame that is awaited. */
+    private boolean hasAwaitedFrames() throws IOException {
+        final JournalControl control = all.control;
+        if (first <= control.first()) {
+            return true;
+        }
+        final long awaited = Watermark.firstAwaited(control);
+        if (first > awaited || awaited >= control.durable() || control.content() == StreamContent.BYTES) {
+            return first <= awaited;
+        }
+        try (MessageSearch search = new MessageSearch(all.directory, control, all.env.kernels())) {
+            return first <= search.startOf(search.endBefore(awaited).number());
+        }
+    }
+
+    /** Returns whether another lane or report has the name, the key or the directory of this one. */
+    boolean isSite(final Peer other, final long otherDirectory, final long otherKey) {
+        return peer.name.equals(other.name)
+                || (directoryTag != 0 && directoryTag == otherDirectory)
+                || (keyTag != Trust.NO_KEY && keyTag == otherKey);
+    }
+
+    void replace() {
+        state = State.REPLACED;
+    }
+
+    public boolean isReplaced() {
+        return state == State.REPLACED;
+    }
+
+    /** Stores that the peer has the frames before a sequence, and returns the position that counts. Allocates nothing while they count. */
+    public long confirm(final long end, final UUID epochId) throws IOException {
+        final PeerStatus entry = peer.entry();
+        if (!entry.hasIdentity(directoryTag, keyTag)) {
+            all.identify(peer, directoryTag, keyTag);
+        }
+        if (state == State.LATE && all.env.clock().nanoTime() - checkedNs >= LATE_CHECK_NS) {
+            checkedNs = all.env.clock().nanoTime();
+            state = hasAwaitedFrames() ? State.COUNTING : State.LATE;
+            peer.alert(state == State.LATE ? Alert.BEGAN_LATE : null);
+        }
+        final long counted = state == State.COUNTING ? end : Math.min(end, entry.confirmed());
+        entry.first(first);
+        entry.confirm(counted, epochId, all.env.epochClock().time());
+        return counted;
+    }
+}

@@ -1,0 +1,150 @@
+package io.venation.link.internal.peer;
+
+import io.venation.frame.PrintableText;
+import io.venation.journal.JournalControl;
+import io.venation.journal.PeerStatus;
+import io.venation.journal.internal.Alert;
+import io.venation.link.internal.Environment;
+import io.venation.link.internal.Trust;
+import io.venation.link.internal.wire.FollowRequest;
+import io.venation.session.SessionException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Contains the {@link Peer}s of one journal, and lets each site count once. One thread. */
+public final class Peers {
+    /** A refused process tries again at least every 5 s. */
+    private static final long DUPLICATE_NS = TimeUnit.SECONDS.toNanos(20);
+
+    private static final int PROCESS_LIMIT = 4 * JournalControl.PEER_LIMIT;
+
+    public final OwnSite own;
+
+    final Environment env;
+    final Path directory;
+    final String stream;
+    final JournalControl control;
+    final Consumer<String> log;
+
+    private final Map<String, Peer> byName = new LinkedHashMap<>();
+    private final List<Follower> followers = new ArrayList<>();
+
+    /** The processes that have opened a lane, in the order of their first one. */
+    private final List<Long> processes = new ArrayList<>();
+
+    /** By name: when two processes have last claimed to be that site. */
+    private final Map<String, Long> duplicatesNs = new HashMap<>();
+
+    public Peers(
+            final Environment env,
+            final Path directory,
+            final String stream,
+            final JournalControl control,
+            final Consumer<String> log) {
+        this.env = env;
+        this.directory = directory;
+        this.stream = stream;
+        this.control = control;
+        this.log = log;
+        own = new OwnSite(directory, control);
+    }
+
+    /** Returns the site with a name. It gets an entry only when it needs one. */
+    public Peer named(final String name) {
+        return byName.computeIfAbsent(name, _ -> new Peer(this, name));
+    }
+
+    /** Reads the sites of the control file, also the unreachable ones, and drops all others. */
+    public List<Peer> list() {
+        final List<Peer> listed = control.peers().stream()
+                .map(entry -> named(entry.name()).at(entry))
+                .toList();
+        byName.values().retainAll(listed);
+        duplicatesNs.values().removeIf(timeNs -> env.clock().nanoTime() - timeNs >= DUPLICATE_NS);
+        listed.forEach(peer -> peer.clear(Alert.DUPLICATE));
+        return listed;
+    }
+
+    boolean runsTwice(final Peer peer) {
+        return duplicatesNs.containsKey(peer.name);
+    }
+
+    /** Returns whether a site has a lane from this one. */
+    public boolean isFollower(final String name) {
+        return followers.stream().anyMatch(follower -> follower.peer.name.equals(name));
+    }
+
+    /**
+     * Registers a lane that begins at a frame. It replaces the former lane of the site, which can have restarted. If the replaced process
+     * returns, two run at once. The earlier one then keeps the lane, and this method throws for the later one.
+     */
+    public Follower enter(final Peer peer, final FollowRequest request, final long next) throws IOException {
+        final Follower added = new Follower(this, peer, request, next);
+        final int age = processes.indexOf(added.process);
+        final List<Follower> former = followers.stream()
+                .filter(other -> other.isSite(peer, added.directoryTag, added.keyTag))
+                .toList();
+        for (final Follower other : former) {
+            if (age >= 0 && other.process != added.process) {
+                final boolean isLater = age > processes.indexOf(other.process);
+                final Peer staying = isLater ? other.peer : peer;
+                duplicatesNs.put(staying.name, env.clock().nanoTime());
+                staying.alert(Alert.DUPLICATE);
+                if (isLater) {
+                    throw new SessionException(Alert.DUPLICATE.text(peer.name, stream));
+                }
+            }
+        }
+        if (age < 0 && added.process != 0) {
+            processes.add(added.process);
+            processes.subList(0, Math.max(0, processes.size() - PROCESS_LIMIT)).clear();
+        }
+        former.forEach(Follower::replace);
+        followers.removeAll(former);
+        followers.add(added);
+        return added;
+    }
+
+    public void leave(final Follower follower) {
+        followers.remove(follower);
+    }
+
+    /** Gives the entry of a site that only reports its identity, unless a lane has that identity. */
+    void rename(final Peer peer, final long directoryTag) throws IOException {
+        final long key = peer.key();
+        if (followers.stream().noneMatch(other -> other.isSite(peer, directoryTag, key))) {
+            identify(peer, directoryTag, key);
+        }
+    }
+
+    /** Removes the earlier entries of a site durably, before its present one counts. An entry without an identity can be one of them. */
+    void identify(final Peer peer, final long directoryTag, final long keyTag) throws IOException {
+        final PeerStatus entry = peer.entry();
+        if (entry.isIdentified() && !entry.sharesIdentity(directoryTag, Trust.NO_KEY) && !entry.isSource()) {
+            entry.durable(0, entry.heardMs()); // another directory has confirmed those frames
+        }
+        final List<PeerStatus> entries = control.peers();
+        for (final PeerStatus other : entries) {
+            if (other.name().equals(entry.name())) {
+                continue;
+            }
+            final boolean isKnown = other.isIdentified()
+                    && (keyTag == Trust.NO_KEY || env.trust().key(other.name()) != Trust.NO_KEY);
+            if (other.sharesIdentity(directoryTag, keyTag)) {
+                log.accept("the site " + PrintableText.of(other.name()) + " is now called " + peer.name);
+                other.remove();
+            } else if (!isKnown && entry.confirmed() == 0 && other.confirmed() > 0) {
+                other.durable(0, other.heardMs());
+            }
+        }
+        control.force();
+        entry.identify(directoryTag, keyTag);
+    }
+}

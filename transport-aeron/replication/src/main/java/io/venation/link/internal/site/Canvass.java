@@ -1,0 +1,197 @@
+package io.venation.link.internal.site;
+
+import io.venation.frame.PrintableText;
+import io.venation.frame.SealedFrameLayout;
+import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalControl;
+import io.venation.journal.PeerStatus;
+import io.venation.journal.StreamContent;
+import io.venation.journal.internal.Epoch;
+import io.venation.journal.internal.Lineage;
+import io.venation.link.internal.peer.Peer;
+import io.venation.link.internal.wire.Report;
+import io.venation.link.internal.wire.ReportExchange;
+import io.venation.seal.FrameVerifier;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+/** Asks all other sites for one promotion, fetches the frames that no lane brings, and names the rest. */
+final class Canvass {
+    /** A site that runs connects within this time. */
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(6);
+
+    /** An earlier release answers no question, but reports each change within a second. */
+    private static final long REPORT_NS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
+    final long question = UUID.randomUUID().getLeastSignificantBits();
+
+    private record Fetched(Heard from, JournalControl.Position start, ByteBuffer frames) {}
+
+    private final SiteStream stream;
+    private final long startNs;
+
+    /** By connection: the frame that it has failed to bring. */
+    private final Map<ReportExchange, Long> lacking = new HashMap<>();
+
+    private Fetched fetched;
+    private boolean isFetching;
+
+    Canvass(final SiteStream stream, final long nowNs) {
+        this.stream = stream;
+        startNs = nowNs;
+        stream.site.links.forEach(link -> link.sink().hurry());
+    }
+
+    private long elapsedNs() {
+        return stream.site.env.clock().nanoTime() - startNs;
+    }
+
+    /** Returns whether the last report of a connection was made after the start of the promotion. */
+    boolean hasAnswered(final ReportExchange from) {
+        final Report report = from.received(stream.name);
+        return report != null
+                && report.kind() != Report.Kind.UNKNOWN
+                && (from.dialect().hasIdentities()
+                        ? report.inquiry().answered().contains(question)
+                        : elapsedNs() >= REPORT_NS);
+    }
+
+    /** Returns the known sites and the peers that have not answered. */
+    private Set<String> silent() {
+        final Set<String> names = new TreeSet<>();
+        stream.served.peers.list().forEach(peer -> names.add(peer.name));
+        stream.site.links.forEach(link -> names.add(link.peer()));
+        stream.site.exchanges.stream().filter(this::hasAnswered).forEach(from -> names.remove(from.peer()));
+        return names;
+    }
+
+    /** Returns whether it is worth waiting for answers. An original whose connections have ended has been silent long enough. */
+    boolean awaitsAnswers() {
+        return elapsedNs() < PATIENCE_NS
+                && silent().stream()
+                        .map(name -> stream.served.peers.named(name).journal())
+                        .anyMatch(last -> last == null || !last.isOriginal());
+    }
+
+    /** Returns the end of a site's frames that continue this journal's epochs. */
+    long endOf(final Peer peer, final Report.Journal journal) {
+        final Lineage own = stream.served.control.state().lineage;
+        final boolean isClone = journal.isOriginal()
+                && own.relationOf(journal.lineage()) == Lineage.Relation.SAME
+                && !peer.mayBeOriginal();
+        return isClone ? 0 : Math.min(journal.durable(), own.fork(journal.lineage(), Epoch::sequence));
+    }
+
+    boolean isFetching() {
+        return isFetching;
+    }
+
+    /** Appends the fetched frames, and requests the next ones unless a lane can bring them. Returns whether a site has more. */
+    boolean fetch(final List<Heard> heard) throws IOException {
+        isFetching = false;
+        if (fetched != null) {
+            final Fetched last = fetched;
+            fetched = null;
+            append(last);
+        }
+        final JournalControl control = stream.served.control;
+        final JournalControl.Position end = control.durablePosition();
+        if (end == null) {
+            return true;
+        }
+        final List<Heard> ahead = heard.stream()
+                .filter(peer -> endOf(peer.peer(), peer.journal()) > end.sequence())
+                .toList();
+        final List<Heard> able = ahead.stream()
+                .filter(peer -> peer.journal().first() <= end.sequence()
+                        && lacking.getOrDefault(peer.via(), -1L) != end.sequence())
+                .toList();
+        if (able.stream()
+                .noneMatch(peer -> !peer.via().isInbound()
+                        && peer.isIn(control.state())
+                        && !peer.journal().isFenced())) {
+            for (final Heard peer : able) {
+                isFetching = true;
+                peer.via()
+                        .fetch
+                        .tryRequest(
+                                stream.name, end, frames -> fetched = new Fetched(peer, end, ByteBuffer.wrap(frames)));
+            }
+        }
+        return !ahead.isEmpty();
+    }
+
+    private void append(final Fetched batch) throws IOException {
+        final Report.Journal source = batch.from().journal();
+        final long next = batch.start().sequence();
+        final int count = Math.clamp(
+                endOf(batch.from().peer(), source) - next, 0, batch.frames().remaining() / SealedFrameLayout.LENGTH);
+        try (FrameJournal journal = stream.openJournal();
+                Arena arena = Arena.ofConfined()) {
+            if (!batch.start().equals(journal.control().durablePosition())) {
+                return;
+            }
+            lacking.put(batch.from().via(), next);
+            final FrameVerifier verifier = new FrameVerifier(stream.site.env.kernels(), journal.suite());
+            final MemorySegment frame = arena.allocate(SealedFrameLayout.STRIDE, Long.SIZE);
+            stream.served.peers.own.expect(batch.from().peer().provenance(source.site(), source.isOriginal()), true);
+            if (!journal.control().isContentDecided()) {
+                journal.declare(source.messageCount() < 0 ? StreamContent.BYTES : StreamContent.MESSAGES);
+            }
+            for (int i = 0; i < count && journal.next() == next + i; i++) {
+                frame.asByteBuffer().put(0, batch.frames(), i * SealedFrameLayout.LENGTH, SealedFrameLayout.LENGTH);
+                if ((verifier.verify(frame.address(), SealedFrameLayout.STRIDE, 1, next + i, true) & 1) != 0) {
+                    journal.append(frame.address(), SealedFrameLayout.STRIDE, 1);
+                }
+            }
+            verifier.trim();
+        }
+    }
+
+    /** Names the frames that other sites have reported, and that this one lacks. */
+    String missing() throws IOException {
+        final List<Losses.Claim> claims = new ArrayList<>();
+        for (final Peer peer : stream.served.peers.list()) {
+            final Report.Journal journal = peer.journal();
+            if (journal != null) {
+                final long end = endOf(peer, journal);
+                claims.add(new Losses.Claim(
+                        peer.name,
+                        end,
+                        end == journal.durable() ? journal.messageCount() : PeerStatus.UNKNOWN,
+                        peer.reportedMs()));
+            }
+        }
+        return Losses.describe(stream.directory, stream.served.control, stream.site.env.kernels(), claims);
+    }
+
+    /** Names the sites whose frames a take-over can give up, beyond those that are {@linkplain #missing missing}. */
+    List<String> warnings() {
+        final Set<String> silent = silent();
+        final List<String> warnings = new ArrayList<>();
+        if (!silent.isEmpty()) {
+            warnings.add("no answer from " + PrintableText.of(String.join(", ", silent))
+                    + ". Data that exists only there is given up");
+        } else if (stream.site.exchanges.isEmpty()) {
+            warnings.add("no other site was asked, because this one has no peer");
+        }
+        for (final Peer peer : stream.served.peers.list()) {
+            final Report.Journal journal = peer.journal();
+            if (journal != null && journal.durable() > endOf(peer, journal)) {
+                warnings.add(peer.name + " has frames of another original, in epoch "
+                        + journal.lineage().last().text() + ". They are given up");
+            }
+        }
+        return warnings;
+    }
+}

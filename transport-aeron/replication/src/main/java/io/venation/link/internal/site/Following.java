@@ -1,0 +1,202 @@
+package io.venation.link.internal.site;
+
+import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalControl;
+import io.venation.journal.JournalReader;
+import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.SiteState;
+import io.venation.link.LinkSink;
+import io.venation.link.internal.sink.SinkStream;
+import io.venation.link.internal.wire.Report;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/** Lets one stream of a site copy the best peer, and decides when it may record a gap. */
+final class Following {
+    /** A peer that has been given up gets another attempt after this time, or after a change of its epoch. */
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(10);
+
+    /** A failed attempt at a frame. If the peer no longer has that frame, it can continue at {@code keptFrom}, which is otherwise -1. */
+    private record Refusal(Lineage lineage, long untilNs, long next, long keptFrom) {}
+
+    private final SiteStream stream;
+    private final Map<Site.Link, Refusal> refusals = new HashMap<>();
+
+    /** Both are null unless the journal copies a peer. */
+    private Site.Link followed;
+
+    private SinkStream copy;
+
+    /** If this original lacks its last frames: the end up to which it has fetched them. Otherwise -1. */
+    private long healedEnd = -1;
+
+    Following(final SiteStream stream) {
+        this.stream = stream;
+    }
+
+    Site.Link link() {
+        return followed;
+    }
+
+    boolean hasJournal() {
+        return copy != null && copy.journal() != null;
+    }
+
+    boolean hasFailed() {
+        return copy != null && copy.finalFailure() != null;
+    }
+
+    /** Returns whether the source has been told of all frames. */
+    boolean isReported() {
+        return copy == null || copy.isReported();
+    }
+
+    private long end() {
+        return stream.served == null ? 0 : stream.served.control.durable();
+    }
+
+    /** Follows the best peer, or none. The state is null without a journal. */
+    void decide(final SiteState state, final long nowNs) throws IOException {
+        if (hasFailed()) {
+            giveUp(nowNs);
+        }
+        refusals.entrySet().removeIf(refusal -> isOutdated(refusal.getKey(), refusal.getValue()));
+        final boolean heals = state != null && state.isWritable() && updateHealing();
+        final SourceChoice choice = new SourceChoice(stream, state, heals ? healedEnd : -1);
+        final Site.Link afterGap = state != null && stream.site.options.restarts() ? afterGap(choice) : null;
+        final Site.Link best = afterGap != null
+                ? afterGap
+                : choice.best(
+                        followed,
+                        link -> refusals.containsKey(link)
+                                && nowNs - refusals.get(link).untilNs() < 0);
+        if (copy != null && (best == null ? state != null && state.isWritable() : !best.equals(followed))) {
+            stop();
+        }
+        if (copy == null && best != null && !(state != null && FrameJournal.hasWriter(stream.directory))) {
+            start(best, heals);
+        } else if (copy == null && best != null && state.isWritable() && !heals) {
+            stream.logOnce("this site follows " + best.name() + " when its writer has ended");
+        }
+        if (copy != null) {
+            copy.allowGapAt(afterGap == null ? -1 : end());
+            if (stream.site.options.rewinds()) {
+                copy.allowRewind();
+            }
+        }
+    }
+
+    private void start(final Site.Link link, final boolean heals) throws IOException {
+        final Site.Options options = stream.site.options;
+        copy = link.sink()
+                .add(
+                        new LinkSink.Copy(
+                                stream.name,
+                                options.rewinds(),
+                                new LinkSink.Options(
+                                        stream.directory,
+                                        options.name(),
+                                        false,
+                                        false,
+                                        options.retention(),
+                                        options.log())),
+                        false);
+        followed = link;
+        copy.heals(heals);
+        copy.admits(reply -> stream.served == null
+                || new SourceChoice(stream, stream.served.control.state(), -1)
+                        .admits(link, reply.lineage(), reply.site(), reply.isOriginal()));
+    }
+
+    /** Returns the peer that leaves the shortest gap, if no peer has the next frame. Otherwise returns null. */
+    private Site.Link afterGap(final SourceChoice choice) {
+        final List<Site.Link> links = stream.site.links;
+        final Site.Link best = links.stream()
+                .filter(link -> lacksNext(link)
+                        && (choice.isCandidate(link) || link.sink().lacksReports()))
+                .min(Comparator.comparingLong(link -> refusals.get(link).keptFrom()))
+                .orElse(null);
+        if (best == null) {
+            return null;
+        }
+        for (final Site.Link link : links) {
+            if (!lacksNext(link)
+                    && choice.mayHaveFramesBefore(link, refusals.get(best).keptFrom())) {
+                stream.logOnce("--restart waits, because " + link.name() + " can still have frames that " + best.name()
+                        + " has deleted. If that site is lost, start the link without it as a --peer");
+                return null;
+            }
+        }
+        return best;
+    }
+
+    private boolean lacksNext(final Site.Link link) {
+        return refusals.containsKey(link) && refusals.get(link).keptFrom() >= 0;
+    }
+
+    private boolean isOutdated(final Site.Link link, final Refusal refusal) {
+        final boolean isPassed = refusal.keptFrom() >= 0 && (end() < refusal.next() || end() >= refusal.keptFrom());
+        if (isPassed && stream.served != null) {
+            stream.served.peers.list().forEach(peer -> peer.clear(Alert.OVERTAKEN));
+        }
+        return isPassed || !Objects.equals(refusal.lineage(), lineageOf(link));
+    }
+
+    private Lineage lineageOf(final Site.Link link) {
+        final Report answer = stream.reportOf(link);
+        return answer == null || answer.journal() == null
+                ? null
+                : answer.journal().lineage();
+    }
+
+    /** Returns whether this original lacks its last frames. */
+    private boolean updateHealing() throws IOException {
+        final JournalControl control = stream.served.control;
+        if (hasJournal()) {
+            healedEnd = copy.journal().next() < control.expectedEnd()
+                    ? copy.journal().next()
+                    : -1;
+        } else {
+            try (JournalReader reader = new JournalReader(stream.directory, control, stream.site.env.kernels())) {
+                healedEnd = control.expectedEnd() > control.durable()
+                                || (control.damaged() != JournalControl.NOT_DAMAGED && reader.lacksLastFrame())
+                        ? Math.max(0, healedEnd)
+                        : -1;
+            }
+        }
+        return healedEnd >= 0;
+    }
+
+    private void giveUp(final long nowNs) {
+        // An original does not skip its own frames.
+        final long keptFrom = copy.heals() ? -1 : copy.keptFrom();
+        refusals.put(followed, new Refusal(lineageOf(followed), nowNs + RETRY_NS, end(), keptFrom));
+        if (keptFrom < 0 || !stream.site.options.restarts()) {
+            stream.logOnce(copy.finalFailure().getMessage());
+        }
+        if (stream.served != null && copy.needsRewind() && stream.reportOf(followed) != null) {
+            stream.served.peers.named(followed.peer()).alert(Alert.NEEDS_REWIND);
+        }
+        stop();
+    }
+
+    /** Releases the journal, so that it can take another role. */
+    void stop() {
+        if (copy != null) {
+            followed.sink().remove(copy, "this site no longer copies the stream from there");
+            copy = null;
+            followed = null;
+        }
+    }
+
+    /** Drops what belongs to a journal that is closed. */
+    void forget() {
+        healedEnd = -1;
+    }
+}
