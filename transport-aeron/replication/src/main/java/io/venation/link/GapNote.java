@@ -1,7 +1,6 @@
 package io.venation.link;
 
 import io.venation.journal.JournalControl;
-import io.venation.link.internal.read.NoteSearch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -8,7 +8,6 @@ import io.venation.journal.StreamContent;
 import io.venation.link.internal.ZstdCodec;
 import io.venation.link.internal.read.FrameCursor;
 import io.venation.link.internal.read.MessageSearch;
-import io.venation.link.internal.read.NoteSearch;
 import io.venation.message.ControlledMessageHandler;
 import io.venation.message.MessageHandler;
 import io.venation.message.MessageHeader;

@@ -34,7 +34,7 @@ public final class LinkReader implements AutoCloseable {
      * The next frame is damaged. A source or sink on the same journal fetches it from the other site: poll again later, or
      * call {@link #skip()}.
      */
-    public static final int DAMAGED = -2;
+    public static final int DAMAGED = FrameCursor.DAMAGED;
 
     /** Receives verified frames. */
     @FunctionalInterface

@@ -11,7 +11,6 @@ import io.venation.journal.internal.GapMarker;
 import io.venation.journal.internal.ReadPosition;
 import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.SharedPosition;
-import io.venation.link.LinkReader;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptChain;
 import io.venation.receipt.ReceiptLayout;
@@ -31,6 +30,8 @@ import org.agrona.CloseHelper;
  * <p>One thread. Allocates nothing between segments of the journal.
  */
 public final class FrameCursor implements AutoCloseable {
+    /** The next frame is damaged. */
+    public static final int DAMAGED = -2;
     /** The journal was rewound: call {@link #passForks}. */
     public static final int REWOUND = Integer.MIN_VALUE;
 
@@ -82,7 +83,7 @@ public final class FrameCursor implements AutoCloseable {
         chain = new ReceiptChain(kernels);
     }
 
-    /** Returns how many verified frames are in memory from {@link #next()} on, a code of {@link LinkReader}, or {@link #REWOUND}. */
+    /** Returns how many verified frames are in memory from {@link #next()} on, {@link JournalReader#NOT_KEPT}, {@link #DAMAGED} or {@link #REWOUND}. */
     public int fetch() throws IOException {
         if (index < verifiedCount) {
             return isRewound() ? REWOUND : fetchedCount();
@@ -102,7 +103,7 @@ public final class FrameCursor implements AutoCloseable {
         if (isRewound()) {
             return REWOUND;
         }
-        if (count == LinkReader.NOT_KEPT && next >= control.first()) {
+        if (count == JournalReader.NOT_KEPT && next >= control.first()) {
             onMissing();
         }
         if (count == 0 && next == control.hiddenFrom()) {
@@ -112,7 +113,7 @@ public final class FrameCursor implements AutoCloseable {
                             + " on. Repair it as its owner: venation link verify " + directory);
         }
         if (count == 0 && lacksEnd()) {
-            return LinkReader.NOT_KEPT;
+            return JournalReader.NOT_KEPT;
         }
         if (count == 0 && System.nanoTime() - checkedNs >= CHECK_NS) { // no writer uses a replaced control file
             control.requireInPlace();
@@ -187,12 +188,12 @@ public final class FrameCursor implements AutoCloseable {
         final int validCount = Long.numberOfTrailingZeros(~good);
         final int goodCount = countBeforeMarker(validCount);
         if (goodCount == 0 && validCount > 0) {
-            return LinkReader.NOT_KEPT;
+            return JournalReader.NOT_KEPT;
         }
         if (goodCount == 0) {
             damage = verifier.reason(0);
             control.damaged(next);
-            return LinkReader.DAMAGED;
+            return DAMAGED;
         }
         if (chain.length() == next) {
             chain.append(journal.address() + SealedFrameLayout.RECEIPT_OFFSET, SealedFrameLayout.LENGTH, goodCount);
@@ -292,7 +293,7 @@ public final class FrameCursor implements AutoCloseable {
             return;
         }
         final boolean isMissing =
-                index == verifiedCount && journal.read(next, Math.min(next + 1, limit())) == LinkReader.NOT_KEPT;
+                index == verifiedCount && journal.read(next, Math.min(next + 1, limit())) == JournalReader.NOT_KEPT;
         moveTo(isMissing ? journal.nextKept(next) : next + 1);
     }
 

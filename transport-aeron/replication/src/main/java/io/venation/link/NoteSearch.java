@@ -1,4 +1,4 @@
-package io.venation.link.internal.read;
+package io.venation.link;
 
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
@@ -7,7 +7,6 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.SegmentFiles;
 import io.venation.journal.StreamContent;
-import io.venation.link.GapNote;
 import io.venation.message.internal.MessageLayout;
 import io.venation.message.internal.NoteLayout;
 import io.venation.receipt.ReceiptLayout;
@@ -25,7 +24,7 @@ import java.util.UUID;
  * Finds the notes of a journal by the lengths in its receipts. It needs no stored index, which a sink of an earlier release would not
  * maintain. It caches the notes of each segment until that file changes. Any thread.
  */
-public final class NoteSearch {
+final class NoteSearch {
     private static final int DIRECTORY_LIMIT = 4_096;
     private static final SequencedMap<Path, NoteSearch> BY_DIRECTORY = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -35,12 +34,12 @@ public final class NoteSearch {
     private final Path directory;
     private Map<Version, List<GapNote>> cache = Map.of();
 
-    public NoteSearch(final Path directory) {
+    private NoteSearch(final Path directory) {
         this.directory = directory;
     }
 
     /** Returns the search that all threads of the process share. */
-    public static synchronized NoteSearch of(final Path directory) {
+    static synchronized NoteSearch of(final Path directory) {
         if (BY_DIRECTORY.size() > DIRECTORY_LIMIT) {
             BY_DIRECTORY.pollFirstEntry();
         }
@@ -48,7 +47,7 @@ public final class NoteSearch {
     }
 
     /** Decodes a frame that is a note. */
-    public static GapNote decode(final long frame) {
+    static GapNote decode(final long frame) {
         return new GapNote(
                 MessageLayout.firstNumber(frame),
                 MessageLayout.timeMs(frame),
@@ -57,7 +56,7 @@ public final class NoteSearch {
     }
 
     /** Implements {@link GapNote#list}. */
-    public synchronized List<GapNote> list(final JournalControl control) throws IOException {
+    synchronized List<GapNote> list(final JournalControl control) throws IOException {
         if (control.content() != StreamContent.MESSAGES) {
             return List.of();
         }
