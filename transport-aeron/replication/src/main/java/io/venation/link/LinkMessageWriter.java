@@ -9,6 +9,7 @@ import io.venation.journal.Retention;
 import io.venation.journal.StreamContent;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.write.CommitThread;
+import io.venation.link.internal.write.CommitTracker.Outcome;
 import io.venation.link.internal.write.JournalWriter;
 import io.venation.link.internal.write.Originals;
 import io.venation.message.MessageClaim;
@@ -221,7 +222,7 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
      * @throws IllegalArgumentException if the ticket is a negative result code.
      */
     public boolean isAcknowledged(final long ticket) {
-        return writer.acknowledgements.includes(ticket);
+        return writer.tracker.outcome(ticket) == Outcome.ACKNOWLEDGED;
     }
 
     /**
@@ -232,17 +233,17 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
      * @throws InterruptedException     if the thread is interrupted.
      */
     public boolean awaitAcknowledged(final long ticket, final Duration timeout) throws InterruptedException {
-        return writer.acknowledgements.await(ticket, TimeUnit.NANOSECONDS.convert(timeout));
+        return writer.tracker.await(ticket, TimeUnit.NANOSECONDS.convert(timeout)) == Outcome.ACKNOWLEDGED;
     }
 
     /** Returns the number of the first message of the stream that is not acknowledged. It counts those of earlier writers too. */
     public long acknowledgedCount() {
-        return writer.acknowledgements.current().count();
+        return writer.tracker.acknowledgedCount();
     }
 
     /** Returns the number of the first message that would not survive the end of this process, whatever the {@link Acknowledgement} is. */
     public long writtenCount() {
-        return writer.outlet.count();
+        return writer.tracker.writtenCount();
     }
 
     /** Returns whether offers return {@link ResultCode#CLOSED}, after {@link #close()} or an unexpected error. */
@@ -252,7 +253,7 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
 
     /** Returns the last position of the acknowledged messages, or {@link #NO_POSITION}. The caller can discard its input up to there. */
     public long acknowledgedPosition() {
-        return writer.acknowledgements.current().position();
+        return writer.tracker.acknowledgedPosition();
     }
 
     /** Returns 0, or {@link ResultCode#DISK_FULL} or {@link ResultCode#DISK_FAILED} while accepted messages cannot be written. */

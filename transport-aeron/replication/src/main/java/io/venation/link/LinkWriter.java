@@ -11,14 +11,13 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
 import io.venation.journal.Retention;
 import io.venation.journal.StreamContent;
+import io.venation.link.internal.write.CommitTracker;
 import io.venation.link.internal.write.Originals;
 import io.venation.seal.FrameSealer;
 import io.venation.seal.ResultCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemEpochClock;
@@ -42,12 +41,7 @@ public final class LinkWriter implements AutoCloseable {
     private final FrameJournal journal;
     private final JournalCommit commit;
     private final FrameSealer sealer;
-    private final UUID epochId;
-
-    /** The report of a site is unreadable while it changes. */
-    private final AtomicLong acknowledged = new AtomicLong();
-
-    private final Acknowledgement acknowledgement;
+    private final CommitTracker tracker;
     private final UnsafeBuffer frames = DirectMemory.allocate(JournalReader.BATCH_LIMIT * STRIDE);
     private final CallGate gate = new CallGate(() -> DirectMemory.free(frames));
     private final int[] payloadLengths = new int[JournalReader.BATCH_LIMIT];
@@ -56,10 +50,10 @@ public final class LinkWriter implements AutoCloseable {
             final FrameJournal journal,
             final FrameKernels kernels,
             final Acknowledgement acknowledgement,
-            final Retention retention) {
+            final Retention retention)
+            throws IOException {
         this.journal = journal;
-        this.acknowledgement = acknowledgement;
-        epochId = journal.control().state().epoch().id();
+        tracker = new CommitTracker(journal.control(), acknowledgement);
         commit = new JournalCommit(journal, retention, SystemNanoClock.INSTANCE);
         sealer = new FrameSealer(kernels, journal.suite(), true);
     }
@@ -174,8 +168,7 @@ public final class LinkWriter implements AutoCloseable {
      *     before this writer was opened.
      */
     public long acknowledged() {
-        return acknowledged.accumulateAndGet(
-                Originals.acknowledged(journal.control(), epochId, acknowledgement), Math::max);
+        return tracker.acknowledgedCount();
     }
 
     /**

@@ -15,11 +15,9 @@ import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.Retention;
-import io.venation.link.internal.write.MessageMarks;
 import io.venation.link.internal.write.Originals;
 import io.venation.message.MessageClaim;
 import io.venation.message.MessageHandler;
-import io.venation.message.internal.StreamEnd;
 import io.venation.seal.ResultCode;
 import io.venation.store.StoreException;
 import io.venation.transfer.Turns;
@@ -181,21 +179,6 @@ final class LinkMessageWriterTest {
                     tickets.stream().map(writer::isAcknowledged).toList());
         }
         assertEquals(numbers(0, 1), read(directory));
-    }
-
-    @Test
-    void shouldAcknowledgeInEvenStepsAfterALongPartition() {
-        final MessageMarks marks = new MessageMarks(64, StreamEnd.empty(0));
-        for (long sequence = 1; sequence <= 10_000; sequence++) {
-            marks.add(sequence, sequence, 2 * sequence, 3 * sequence);
-            marks.acknowledge(9);
-        }
-        for (long sequence = 9; sequence <= 10_000; sequence++) {
-            marks.acknowledge(sequence);
-            assertTrue(marks.ticket() <= sequence && marks.ticket() > sequence - 1_000, "sequence=" + sequence);
-            assertEquals(List.of(2 * marks.ticket(), 3 * marks.ticket()), List.of(marks.count(), marks.position()));
-        }
-        assertEquals(10_000, marks.ticket());
     }
 
     @Test

@@ -11,7 +11,6 @@ import io.venation.message.internal.SendingThread;
 import io.venation.seal.ResultCode;
 import java.io.IOException;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.SystemEpochClock;
@@ -29,8 +28,6 @@ final class TopicWriter implements AutoCloseable {
     private final CommitThread commitThread = new CommitThread(this::onError);
     private final JournalWriter writer;
     private final BatchWriter batches;
-    private final UUID epochId;
-    private volatile boolean isClosed;
 
     TopicWriter(final Topic topic, final KafkaOptions.Writing writing) throws IOException {
         this.topic = topic;
@@ -49,7 +46,6 @@ final class TopicWriter implements AutoCloseable {
                 writingThread,
                 commitThread::wake);
         try {
-            epochId = writer.journal.control().state().epoch().id();
             batches = new BatchWriter(topic.directory, writer, SystemNanoClock.INSTANCE);
         } catch (final IOException | RuntimeException e) {
             close();
@@ -59,7 +55,7 @@ final class TopicWriter implements AutoCloseable {
     }
 
     private void commit() {
-        batches.commit();
+        writer.commit();
         topic.wake();
         final IOException failure = writer.failure();
         if (failure != null && !writer.isStopped()) {
@@ -125,16 +121,12 @@ final class TopicWriter implements AutoCloseable {
 
     /** Returns the answer for the records before an offset, or null while it is open. Reads no file. */
     Errors outcome(final long end, final boolean waitsForAll) {
-        final boolean isOver = isClosed; // first, because the last commit precedes it
-        final boolean isDurable = batches.durableCount() >= end;
-        final Topic.Progress progress = topic.progress();
-        final boolean isOwnEpoch = progress.state().epoch().id().equals(epochId);
-        if (isDurable && (!waitsForAll || (isOwnEpoch && progress.watermark() >= end))) {
-            return Errors.NONE;
-        }
-        return !isOwnEpoch || !progress.leads() || topic.isLost() || (isOver && !isDurable)
-                ? Errors.NOT_LEADER_OR_FOLLOWER
-                : null;
+        final Topic.Progress served = topic.progress();
+        return switch (writer.tracker.outcome(end, waitsForAll, served.state(), served.watermark())) {
+            case ACKNOWLEDGED -> Errors.NONE;
+            case PENDING -> topic.isLost() ? Errors.NOT_LEADER_OR_FOLLOWER : null;
+            case UNKNOWN -> Errors.NOT_LEADER_OR_FOLLOWER;
+        };
     }
 
     /** Returns whether the writer takes no more records. */
@@ -154,7 +146,6 @@ final class TopicWriter implements AutoCloseable {
                     + ": closed its writer. The next record opens another one, without a restart of this site. Cause: "
                     + (e.getCause() instanceof InternalError error ? Topic.describe(error) : e.getMessage()));
         } finally {
-            isClosed = true;
             topic.wake();
         }
     }

@@ -19,7 +19,7 @@ import org.agrona.concurrent.NanoClock;
  * Appends batches to a journal, and recognizes those that a producer repeats.
  *
  * <p>At least every half segment, a batch also carries the last batches of all producers. So the frames of one segment's length contain them
- * all. The retention keeps so many frames, and a new writer reads no more. One thread at a time appends, and one calls {@link #commit}.
+ * all. The retention keeps so many frames, and a new writer reads no more. One thread at a time.
  */
 public final class BatchWriter {
     /** Bytes of the longest batch. With all annotations, it is shorter than the longest message, and than half a segment. */
@@ -45,8 +45,6 @@ public final class BatchWriter {
     /** The most frames that the batches can have taken, from the last one with all producers on. */
     private long frameCount;
 
-    private volatile long durableCount;
-
     /**
      * Reads the sequences of the producers. The caller closes the writer, and offers nothing to it.
      *
@@ -57,7 +55,6 @@ public final class BatchWriter {
         this.clock = clock;
         control = writer.journal.control();
         next = writer.recovered.number();
-        durableCount = next;
         frameCount = control.header().segmentFrames();
         highestTimestampMs = next == 0 ? Long.MIN_VALUE : writer.recovered.timeMs();
         if (control.hasBlocks()) {
@@ -146,23 +143,5 @@ public final class BatchWriter {
 
     private static int framesOf(final int length) {
         return 1 + length / MessageLayout.FRAGMENT_LIMIT;
-    }
-
-    /** Calls {@link JournalWriter#commit}, and updates {@link #durableCount}. */
-    public void commit() {
-        if (writer.isStopped()) {
-            return; // another writer can use the same numbers
-        }
-        final long count = writer.outlet.count();
-        final long written = writer.journal.next();
-        writer.commit();
-        if (control.durable() >= written && writer.acknowledgements.canAdvance()) {
-            durableCount = count;
-        }
-    }
-
-    /** Returns the number of the first message that this writer does not know to be durable. Any thread. */
-    public long durableCount() {
-        return durableCount;
     }
 }

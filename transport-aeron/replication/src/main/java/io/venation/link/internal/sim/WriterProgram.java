@@ -1,14 +1,19 @@
 package io.venation.link.internal.sim;
 
+import io.venation.journal.JournalControl;
+import io.venation.journal.internal.Watermark;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
 import io.venation.link.internal.batch.BatchWriter;
 import io.venation.link.internal.batch.ProducerBatch;
+import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.sim.Messages.Message;
+import io.venation.link.internal.write.CommitTracker.Outcome;
 import io.venation.link.internal.write.JournalWriter;
 import io.venation.message.internal.BatchEntries;
 import io.venation.message.internal.MessageSender;
 import io.venation.message.internal.SendingThread;
+import io.venation.message.internal.StreamEnd;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,9 +28,13 @@ final class WriterProgram extends Program {
 
     private static final int QUEUE_LENGTH = 1 << 17;
 
+    /** A batch that waits for its outcome, as with Kafka's acks=1 or acks=all. */
+    private record Request(long first, long end, boolean needsWatermark) {}
+
     private final int siteCount;
     private final SendingThread sending = new SendingThread("write", this::onFatal, true);
     private final Queue<Message> unwritten = new ArrayDeque<>();
+    private final List<Request> requests = new ArrayList<>();
 
     private JournalWriter writer;
     /** Null unless the world has producers. */
@@ -36,6 +45,7 @@ final class WriterProgram extends Program {
     private long offerMs;
     private long next;
     private long acknowledged;
+    private StreamEnd watermark = StreamEnd.empty(0);
     private Message last;
     private String note;
 
@@ -101,24 +111,17 @@ final class WriterProgram extends Program {
         final int work = sending.doWork();
         noteWritten();
         if (world.chance(60)) {
-            commit();
+            writer.commit();
         }
         noteWritten();
         if (!mount.isKilled()) {
             checkAcknowledgements();
+            checkRequests();
         }
         if (writer.failure() != null && !lastWords.equals(writer.failure().getMessage())) {
             log(writer.failure().getMessage());
         }
         return writer.sender.isClosed() && world.chance(5) ? -1 : work;
-    }
-
-    private void commit() {
-        if (batches == null) {
-            writer.commit();
-        } else {
-            batches.commit();
-        }
     }
 
     /** The last producer is rare, so the retention deletes its batches. */
@@ -136,6 +139,10 @@ final class WriterProgram extends Program {
         }
         final long answer = batches.append(batch, entries, drafts.getLast().id);
         producer.onAnswer(batch, answer, last, next);
+        if (answer >= 0) {
+            requests.add(new Request(answer, answer + batch.count(), false));
+            requests.add(new Request(answer, answer + batch.count(), true));
+        }
         if (answer == next) {
             drafts.getFirst().begins = batch;
             drafts.forEach(world.messages::add);
@@ -147,7 +154,7 @@ final class WriterProgram extends Program {
     }
 
     private void noteWritten() {
-        while (!unwritten.isEmpty() && unwritten.element().number < writer.outlet.count()) {
+        while (!unwritten.isEmpty() && unwritten.element().number < writer.tracker.writtenCount()) {
             unwritten.remove().frameEnd = writer.journal.next();
         }
     }
@@ -175,7 +182,7 @@ final class WriterProgram extends Program {
     }
 
     private void checkAcknowledgements() {
-        final long count = writer.acknowledgements.current().count();
+        final long count = writer.tracker.acknowledgedCount();
         if (count > next) {
             world.fail(this + " acknowledges " + count + " of " + next + " messages");
         } else if (count > acknowledged) {
@@ -183,10 +190,7 @@ final class WriterProgram extends Program {
             for (Message message = last;
                     message != null && message.number >= acknowledged;
                     message = message.previous) {
-                // A site that joins later begins with the first kept message.
-                final boolean isChecked = message.number >= writer.recovered.number()
-                        || (!world.audit.hasGap && (message.number == count - 1 || !world.has(LinkFault.RETENTION)));
-                if (message.number < count && isChecked) {
+                if (message.number < count && isChecked(message, message.number == count - 1)) {
                     world.audit.onAcknowledged(host, reign, message, siteCount);
                 }
             }
@@ -194,8 +198,46 @@ final class WriterProgram extends Program {
         }
     }
 
+    /** A site that joins later begins with the first kept message. */
+    private boolean isChecked(final Message message, final boolean isKept) {
+        return message.number >= writer.recovered.number()
+                || (!world.audit.hasGap && (isKept || !world.has(LinkFault.RETENTION)));
+    }
+
+    private void checkRequests() {
+        final JournalControl control = writer.journal.control();
+        if (!requests.isEmpty() && Watermark.of(control) > watermark.sequence()) {
+            try (MessageSearch search = new MessageSearch(directory, control, world.kernels)) {
+                watermark = search.endBefore(Watermark.of(control));
+            } catch (final IOException e) {
+                log(e.getMessage());
+            }
+        }
+        requests.removeIf(request -> {
+            final Outcome outcome =
+                    writer.tracker.outcome(request.end, request.needsWatermark, control.state(), watermark.number());
+            if (outcome == Outcome.ACKNOWLEDGED) {
+                audit(request);
+            }
+            return outcome != Outcome.PENDING;
+        });
+    }
+
+    /** An earlier or later writer can raise the watermark with fewer sites. */
+    private void audit(final Request request) {
+        final boolean hasOwnSites = request.first >= writer.recovered.number() && !writer.isStopped();
+        for (Message message = last; message != null && message.number >= request.first; message = message.previous) {
+            if (message.number < request.end && isChecked(message, false)) {
+                world.audit.onAcknowledged(host, reign, message, request.needsWatermark && hasOwnSites ? siteCount : 0);
+                if (request.needsWatermark) {
+                    world.audit.onBelowWatermark(host, message);
+                }
+            }
+        }
+    }
+
     /** Returns the last message if all messages are written and acknowledged, otherwise null. */
     Message result() {
-        return remaining == 0 && acknowledged == next ? last : null;
+        return remaining == 0 && acknowledged == next && requests.isEmpty() ? last : null;
     }
 }

@@ -13,27 +13,27 @@ public final class JournalOutlet implements FrameOutlet {
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final FrameJournal journal;
-    private final MessageMarks marks;
+    private final CommitTracker tracker;
     private final NanoClock clock;
     private final Runnable onWritten;
     private volatile long state;
     private long retryNs;
-    private volatile long count;
+    private long ticket;
+    private long count;
     private long position;
 
     JournalOutlet(
             final FrameJournal journal,
             final StreamEnd end,
-            final MessageMarks marks,
+            final CommitTracker tracker,
             final NanoClock clock,
             final Runnable onWritten) {
         this.clock = clock;
         this.journal = journal;
-        this.marks = marks;
+        this.tracker = tracker;
         this.onWritten = onWritten;
         count = end.number();
         position = end.position();
-        marks.add(end.sequence(), 0, count, position);
     }
 
     @Override
@@ -57,7 +57,7 @@ public final class JournalOutlet implements FrameOutlet {
         state = Math.min(0, result);
         if (result < 0) {
             retryNs = clock.nanoTime() + RETRY_NS;
-            onWritten.run(); // a part of the batch can be in the journal
+            onSent(ticket); // a part of the batch can be in the journal
         }
         return taken;
     }
@@ -67,14 +67,10 @@ public final class JournalOutlet implements FrameOutlet {
         retryNs = clock.nanoTime();
     }
 
-    /** Returns the number of the first message that is not in the journal. */
-    public long count() {
-        return count;
-    }
-
     @Override
     public void onSent(final long ticket) {
-        marks.add(journal.next(), ticket, count, position);
+        this.ticket = ticket;
+        tracker.onWritten(journal.next(), ticket, count, position);
         onWritten.run();
     }
 }

@@ -28,14 +28,13 @@ import org.agrona.CloseHelper;
  * Contains the stages of a writer of messages, without their threads. One thread runs the {@link #sender}, and one calls {@link #commit}.
  */
 public final class JournalWriter implements AutoCloseable {
-    private static final int MARK_COUNT = 4_096;
     private static final long CLAIM_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long CLAIM_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(100);
 
     public final FrameJournal journal;
     public final StreamEnd recovered;
     public final Compression compression;
-    public final MessageAcknowledgements acknowledgements;
+    public final CommitTracker tracker;
     public final JournalOutlet outlet;
     public final MessageSender sender;
     private final Path directory;
@@ -75,25 +74,14 @@ public final class JournalWriter implements AutoCloseable {
             compression = choice.compression();
             recovered = search.requireEnd();
             SessionMark.endBatches(directory, recovered.number());
-            final MessageMarks marks = new MessageMarks(
-                    MARK_COUNT,
-                    search.endBefore(Math.min(
-                            journal.next(),
-                            Originals.acknowledged(
-                                    control, control.state().epoch().id(), acknowledgement))));
+            tracker = new CommitTracker(control, acknowledgement, search, recovered);
             Originals.requireSites(control, acknowledgement);
             if (hasBatches && control.state().requiredSites != Originals.siteCount(acknowledgement)) {
                 throw new StoreException(
                         directory, "cannot record its acknowledgement, because the disk is full. Free space");
             }
-            acknowledgements = new MessageAcknowledgements(control, acknowledgement, marks);
             commit = new JournalCommit(journal, retention, options.nanoClock(), this::drain);
-            outlet = new JournalOutlet(journal, recovered, marks, options.nanoClock(), () -> {
-                onWritten.run();
-                if (acknowledgement instanceof Acknowledgement.Written) {
-                    acknowledgements.signal();
-                }
-            });
+            outlet = new JournalOutlet(journal, recovered, tracker, options.nanoClock(), onWritten);
             sender = writingThread.add(
                     new MessageEncoder(
                             new FrameSealer(kernels, journal.suite(), true),
@@ -114,11 +102,7 @@ public final class JournalWriter implements AutoCloseable {
     /** Forces the new frames, and wakes the threads that wait for them. */
     public void commit() {
         commit.doWork();
-        if (commit.isStopped() && !acknowledgements.canAdvance()) {
-            acknowledgements.close();
-        } else {
-            acknowledgements.signal();
-        }
+        tracker.onCommit(commit.isStopped());
     }
 
     /** Returns whether the writer has released the journal, because it has lost its role or a file. */
@@ -149,7 +133,7 @@ public final class JournalWriter implements AutoCloseable {
     public void onError(final Throwable error) {
         fatal = new IOException(directory + ": the writer has stopped after " + error + ". Open it again", error);
         sender.closeInput();
-        acknowledgements.close();
+        tracker.close();
     }
 
     /** Writes and forces all accepted messages, and releases the journal. End both threads first. */
@@ -161,7 +145,7 @@ public final class JournalWriter implements AutoCloseable {
                 finish();
             } finally {
                 sender.stop();
-                acknowledgements.close();
+                tracker.close();
             }
         }
     }
@@ -172,7 +156,7 @@ public final class JournalWriter implements AutoCloseable {
                     commit.failure().getMessage()
                             + (isDrained
                                     ? ""
-                                    : ". The messages from number " + outlet.count() + " on were not written"),
+                                    : ". The messages from number " + tracker.writtenCount() + " on were not written"),
                     commit.failure());
         }
         final boolean isWritten = writeBacklog();
@@ -189,7 +173,7 @@ public final class JournalWriter implements AutoCloseable {
                             : "the disk has failed. Repair it";
             throw new StoreException(
                     directory,
-                    "the messages from number " + outlet.count() + " on were not written, because " + remedy
+                    "the messages from number " + tracker.writtenCount() + " on were not written, because " + remedy
                             + ", and write them again");
         }
     }

@@ -85,14 +85,4 @@ public final class Originals {
         }
         return FrameJournal.open(directory, kernels, clock, false);
     }
-
-    public static long acknowledged(
-            final JournalControl control, final UUID epochId, final Acknowledgement acknowledgement) {
-        return switch (acknowledgement) {
-            case Acknowledgement.Written _ -> control.written();
-            case Acknowledgement.Durable _ -> control.durable();
-            case final Acknowledgement.Replicated replicated ->
-                Math.min(control.durable(), control.replicated(replicated.siteCount(), epochId));
-        };
-    }
 }

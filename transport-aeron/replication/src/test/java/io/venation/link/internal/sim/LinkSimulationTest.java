@@ -122,6 +122,17 @@ final class LinkSimulationTest {
     }
 
     @Test
+    void shouldFindBatchThatIsAcknowledgedEarly() throws ReflectiveOperationException {
+        final String tracker = "io.venation.link.internal.write.CommitTracker";
+        final ClassDesc outcome = ClassDesc.of(tracker).nested("Outcome");
+        new PlantedBug(
+                        tracker,
+                        "outcome(JZ",
+                        code -> code.getstatic(outcome, "ACKNOWLEDGED", outcome).areturn())
+                .assertFound(4, "is acknowledged");
+    }
+
+    @Test
     void shouldFindWriterThatLosesIdleProducers() throws ReflectiveOperationException {
         new PlantedBug("io.venation.link.internal.batch.Producers", "repeatIn(", code -> code.return_())
                 .assertFound(4, "gets the answer");

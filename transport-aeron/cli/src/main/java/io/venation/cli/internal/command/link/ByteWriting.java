@@ -10,6 +10,7 @@ import io.venation.frame.LatticeFrame;
 import io.venation.journal.Retention;
 import io.venation.link.Acknowledgement;
 import io.venation.link.LinkWriter;
+import io.venation.link.internal.write.CommitTracker;
 import io.venation.seal.ResultCode;
 import io.venation.store.StoreException;
 import java.io.IOException;
@@ -36,6 +37,7 @@ final class ByteWriting {
     private final StorageCommand command;
     private final Path directory;
     private final Acknowledgement acknowledgement;
+    private CommitTracker tracker;
     private Thread committer;
     private long byteCount;
     private long frameCount;
@@ -54,6 +56,7 @@ final class ByteWriting {
     /** Copies until the input ends, a signal arrives, the writer stops or the time is over. Then prints the result. */
     void run(final Retention retention, final Duration timeout) throws IOException {
         final LinkWriter writer = LinkWriter.open(directory, command.kernels(), acknowledgement, retention);
+        tracker = new CommitTracker(writer.control(), acknowledgement);
         try (writer;
                 AgentRunner commit =
                         new AgentRunner(new SleepingIdleStrategy(RETRY_NS), error -> {}, null, writer.commit());
@@ -61,15 +64,15 @@ final class ByteWriting {
                         timeout,
                         command.console().in(),
                         writer.commit()::isStopped,
-                        () -> writer.acknowledged() < next,
-                        writer::acknowledged)) {
+                        () -> tracker.acknowledgedCount() < next,
+                        tracker::acknowledgedCount)) {
             watch = started;
-            first = writer.control().written();
+            first = tracker.writtenCount();
             committer = AgentRunner.startOnThread(
                     commit, Thread.ofPlatform().daemon().factory());
             isInputComplete = copy(writer) && !watch.hasEnded();
             awaitAcknowledged(writer);
-            acknowledged = writer.acknowledged();
+            acknowledged = tracker.acknowledgedCount();
             writer.control().requireInPlace();
             next = first + frameCount; // also without input
         } catch (final IOException e) {
@@ -155,7 +158,7 @@ final class ByteWriting {
             }
         }
         LockSupport.unpark(committer);
-        next = writer.control().written();
+        next = tracker.writtenCount();
         frameCount += Math.ceilDiv(result, LatticeFrame.LENGTH);
         byteCount += result;
         return (int) result;
@@ -163,11 +166,11 @@ final class ByteWriting {
 
     private void awaitAcknowledged(final LinkWriter writer) {
         long runningNs = System.nanoTime();
-        while (writer.acknowledged() < next && !watch.isTimedOut()) {
+        while (tracker.outcome(next) == CommitTracker.Outcome.PENDING && !watch.isTimedOut()) {
             final IOException failure = writer.commit().failure();
             if (failure instanceof StoreException) { // the writer stops for good
-                if (writer.control().state().role().fence() != null
-                        || System.nanoTime() - runningNs > WriteWatch.LAST_ACKNOWLEDGEMENTS.toNanos()) {
+                tracker.onCommit(true);
+                if (System.nanoTime() - runningNs > WriteWatch.LAST_ACKNOWLEDGEMENTS.toNanos()) {
                     return;
                 }
             } else if (failure != null) {
@@ -175,14 +178,14 @@ final class ByteWriting {
             } else {
                 runningNs = System.nanoTime();
             }
-            if (acknowledgement instanceof final Acknowledgement.Replicated sites) {
-                writer.control().awaitReplicated(sites.siteCount(), next - 1, SLEEP_NS);
-            } else {
-                writer.control().awaitReadable(next - 1, SLEEP_NS);
+            try {
+                tracker.await(next, SLEEP_NS);
+            } catch (final InterruptedException _) {
+                Thread.currentThread().interrupt(); // counts as a signal
             }
             if (!Signals.pause(0)) {
                 if (acknowledgement instanceof Acknowledgement.Replicated) {
-                    throw new CommandFailure("interrupted: the frames from " + writer.acknowledged() + " to "
+                    throw new CommandFailure("interrupted: the frames from " + tracker.acknowledgedCount() + " to "
                             + (next - 1) + " are written, but not replicated yet");
                 }
                 return; // closing the writer forces the rest

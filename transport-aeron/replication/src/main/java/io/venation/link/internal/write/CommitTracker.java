@@ -1,0 +1,257 @@
+package io.venation.link.internal.write;
+
+import io.venation.journal.JournalControl;
+import io.venation.journal.internal.SiteState;
+import io.venation.link.Acknowledgement;
+import io.venation.link.internal.read.MessageSearch;
+import io.venation.message.internal.StreamEnd;
+import java.io.IOException;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+/** Decides which messages of one writer are written, durable and acknowledged. Any thread. Allocates nothing after construction. */
+public final class CommitTracker {
+    /** The result for a message and all earlier ones. */
+    public enum Outcome {
+        ACKNOWLEDGED,
+        PENDING,
+        /** The writer or its epoch has ended first. The message can still reach readers. */
+        UNKNOWN
+    }
+
+    private static final int MARK_COUNT = 4_096;
+    private static final long SHORTEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long LONGEST_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** The source ends a pause. If it cannot do that, the pause prolongs a long wait by at most a sixteenth. */
+    private static final int PAUSE_DIVISOR = 16;
+
+    private final JournalControl control;
+    private final Acknowledgement acknowledgement;
+    private final UUID epochId;
+    private final boolean countsFrames;
+    private final Level durable;
+    private final Level acknowledged;
+    private volatile long written;
+    private volatile boolean isClosed;
+
+    /** Tracks a byte stream. Each frame counts as a message, and its ticket is the next sequence. */
+    public CommitTracker(final JournalControl control, final Acknowledgement acknowledgement) throws IOException {
+        this(control, acknowledgement, null, StreamEnd.empty(0));
+    }
+
+    /** Tracks messages from a durable end on. The search finds those of earlier writers that are acknowledged already. */
+    CommitTracker(
+            final JournalControl control,
+            final Acknowledgement acknowledgement,
+            final MessageSearch search,
+            final StreamEnd end)
+            throws IOException {
+        this.control = control;
+        this.acknowledgement = acknowledgement;
+        epochId = control.state().epoch().id();
+        countsFrames = search == null;
+        durable = new Level(end);
+        acknowledged = new Level(countsFrames ? end : search.endBefore(Math.min(end.sequence(), safeSequence())));
+        onWritten(end.sequence(), 0, end.number(), end.position());
+    }
+
+    private long safeSequence() {
+        return switch (acknowledgement) {
+            case Acknowledgement.Written _ -> control.written();
+            case Acknowledgement.Durable _ -> control.durable();
+            case Acknowledgement.Replicated(int sites) ->
+                Math.min(control.durable(), control.replicated(sites, epochId));
+        };
+    }
+
+    /** Records what the frames before a sequence contain. */
+    void onWritten(final long sequence, final long ticket, final long count, final long position) {
+        written = count;
+        durable.add(sequence, ticket, count, position);
+        acknowledged.add(sequence, ticket, count, position);
+        if (acknowledgement instanceof Acknowledgement.Written) {
+            signal();
+        }
+    }
+
+    /** Reads the journal after an fsync. During a switchover, the sites still confirm the frames of a writer that has stopped. */
+    public void onCommit(final boolean isWriterStopped) {
+        if (isInOwnEpoch(control.state())) {
+            durable.advance(control.durable());
+        } else if (isWriterStopped) {
+            close();
+        }
+        signal();
+    }
+
+    private boolean isInOwnEpoch(final SiteState state) {
+        return state.role().fence() == null && state.epoch().id().equals(epochId);
+    }
+
+    private synchronized Level current() {
+        if (!isClosed) {
+            acknowledged.advance(safeSequence());
+        }
+        return acknowledged;
+    }
+
+    private synchronized void signal() {
+        current();
+        notifyAll();
+    }
+
+    /** Returns the number of the first message that is not in the journal. */
+    public long writtenCount() {
+        return countsFrames ? control.written() : written;
+    }
+
+    /** Returns the number of the first message that is not as safe as the {@link Acknowledgement} requires. It never falls. */
+    public long acknowledgedCount() {
+        return current().count;
+    }
+
+    public long acknowledgedPosition() {
+        return current().position;
+    }
+
+    /** Returns the outcome of an offer, by the writer's {@link Acknowledgement}. */
+    public Outcome outcome(final long ticket) {
+        if (ticket < 0) {
+            throw new IllegalArgumentException("ticket=" + ticket + ": is a result code. Offer the message again");
+        }
+        final Outcome otherwise = isClosed ? Outcome.UNKNOWN : Outcome.PENDING; // first, see close()
+        return ticket <= acknowledged.ticket || ticket <= current().ticket ? Outcome.ACKNOWLEDGED : otherwise;
+    }
+
+    /**
+     * Returns the outcome of a producer's batch. This writer must have seen it durable, because a later one can reuse its numbers.
+     *
+     * @param end       the number after its last message.
+     * @param state     in which the site serves its consumers.
+     * @param watermark the number of the first message that they do not get. It can still rise after the writer is closed.
+     */
+    public Outcome outcome(final long end, final boolean needsWatermark, final SiteState state, final long watermark) {
+        final boolean wasClosed = isClosed; // first, because the last commit precedes it
+        final boolean isDurable = end <= durable.count;
+        if (isDurable
+                && (!needsWatermark || (end <= watermark && state.epoch().id().equals(epochId)))) {
+            return Outcome.ACKNOWLEDGED;
+        }
+        return state.role().isCopy() || !isInOwnEpoch(state) || (wasClosed && !isDurable)
+                ? Outcome.UNKNOWN
+                : Outcome.PENDING;
+    }
+
+    /** Waits while an offer is pending, at most for a time. */
+    public Outcome await(final long ticket, final long timeoutNs) throws InterruptedException {
+        final long startNs = System.nanoTime();
+        for (long ns = 0; ns < timeoutNs && outcome(ticket) == Outcome.PENDING; ns = System.nanoTime() - startNs) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            } else if (acknowledgement instanceof Acknowledgement.Replicated(int sites)) {
+                final long pauseNs = Math.clamp(ns / PAUSE_DIVISOR, SHORTEST_PAUSE_NS, LONGEST_PAUSE_NS);
+                awaitSites(sites, ticket, Math.min(pauseNs, timeoutNs - ns));
+            } else if (countsFrames) { // the application runs the commits
+                control.awaitReadable(ticket - 1, timeoutNs - ns);
+            } else {
+                synchronized (this) {
+                    TimeUnit.NANOSECONDS.timedWait(this, outcome(ticket) == Outcome.PENDING ? timeoutNs - ns : 0);
+                }
+            }
+        }
+        return outcome(ticket);
+    }
+
+    /** The source can be another process. */
+    private void awaitSites(final int siteCount, final long ticket, final long pauseNs) {
+        try {
+            final long replicated = control.replicated(siteCount, epochId);
+            if (outcome(ticket) == Outcome.PENDING) {
+                control.awaitReplicated(siteCount, replicated, pauseNs);
+            }
+        } catch (final IllegalStateException e) {
+            if (!isClosed) { // otherwise another thread has unmapped the file
+                throw e;
+            }
+        }
+    }
+
+    /** Reads the journal for the last time, and ends all waits. */
+    synchronized void close() {
+        try {
+            current();
+        } finally { // the control file can be truncated
+            isClosed = true;
+            notifyAll();
+        }
+    }
+
+    /**
+     * Translates the frames that have reached one level of safety into messages, with a ring of one mark for each write. If the ring is
+     * full, as in a long network partition, it is thinned out evenly. The level then advances in larger steps, and is never early.
+     */
+    private final class Level {
+        /** A mark has the four arguments of {@link #add}. The sequences ascend strictly. */
+        private static final int WIDTH = 4;
+
+        private final long[] marks = new long[(countsFrames ? 1 : MARK_COUNT) * WIDTH];
+        private int head;
+        private int size;
+        /** Lets a polling thread see without the lock that nothing has changed. */
+        private volatile long oldestSequence;
+
+        volatile long ticket;
+        volatile long count;
+        volatile long position;
+
+        Level(final StreamEnd start) {
+            count = start.number();
+            position = start.position();
+        }
+
+        synchronized void add(final long sequence, final long ticket, final long count, final long position) {
+            if (size > 0 && marks[index(size - 1)] == sequence) {
+                size--;
+            } else if (size == MARK_COUNT) {
+                thinOut();
+            }
+            final int index = index(size++);
+            marks[index] = sequence;
+            marks[index + 1] = ticket;
+            marks[index + 2] = count;
+            marks[index + 3] = position;
+            oldestSequence = marks[head];
+        }
+
+        /** Removes about half of the marks or more. The next mark covers the messages of a removed one. */
+        private void thinOut() {
+            final long distance = (marks[index(size - 1)] - marks[head]) / (size / 4);
+            size = 1;
+            for (int i = 1; i < MARK_COUNT; i++) {
+                if (i == MARK_COUNT - 1 || marks[index(i + 1)] - marks[index(size - 1)] > distance) {
+                    System.arraycopy(marks, index(i), marks, index(size++), WIDTH);
+                }
+            }
+        }
+
+        private int index(final int age) {
+            return (head + age * WIDTH) % (MARK_COUNT * WIDTH);
+        }
+
+        void advance(final long sequence) {
+            if (countsFrames && sequence > count) { // the report of a site is unreadable while it changes
+                count = sequence;
+                ticket = sequence;
+            } else if (!countsFrames && sequence >= oldestSequence) {
+                synchronized (this) {
+                    for (; size > 0 && marks[head] <= sequence; size--, head = index(1)) {
+                        position = marks[head + 3];
+                        count = marks[head + 2];
+                        ticket = marks[head + 1];
+                    }
+                    oldestSequence = size == 0 ? Long.MAX_VALUE : marks[head];
+                }
+            }
+        }
+    }
+}

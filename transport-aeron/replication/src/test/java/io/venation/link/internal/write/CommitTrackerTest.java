@@ -1,0 +1,203 @@
+package io.venation.link.internal.write;
+
+import static io.venation.link.internal.write.CommitTracker.Outcome.ACKNOWLEDGED;
+import static io.venation.link.internal.write.CommitTracker.Outcome.PENDING;
+import static io.venation.link.internal.write.CommitTracker.Outcome.UNKNOWN;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.venation.hashing.Kernels;
+import io.venation.journal.JournalControl;
+import io.venation.journal.PeerStatus;
+import io.venation.journal.Retention;
+import io.venation.journal.SegmentHeader;
+import io.venation.journal.internal.Epoch;
+import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.Role;
+import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Watermark;
+import io.venation.link.Acknowledgement;
+import io.venation.link.internal.read.MessageSearch;
+import io.venation.link.internal.write.CommitTracker.Outcome;
+import io.venation.message.internal.MessageSender;
+import io.venation.message.internal.SendingThread;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the stages of a writer with replicated=1 one at a time. Each frame has two messages. */
+final class CommitTrackerTest {
+    private static final Acknowledgement REPLICATED = new Acknowledgement.Replicated(1);
+
+    @TempDir
+    private Path directory;
+
+    private SendingThread sending;
+    private JournalWriter writer;
+    private JournalControl control;
+    private CommitTracker tracker;
+    private PeerStatus site;
+    private long ticket;
+
+    @BeforeEach
+    void open() throws IOException {
+        sending = new SendingThread("write", Assertions::fail, true);
+        final var options = new MessageSender.Options(8, 1 << 17, false, () -> 0, () -> 1);
+        writer = new JournalWriter(directory, REPLICATED, Retention.ALL, null, false, options, sending, () -> {});
+        control = writer.journal.control();
+        tracker = writer.tracker;
+        site = control.peer("b");
+    }
+
+    @AfterEach
+    void close() {
+        CloseHelper.quietClose(writer);
+    }
+
+    private void write(final int frameCount) {
+        for (int i = 0; i < 2 * frameCount; i++) {
+            ticket = writer.sender.offer(new UnsafeBuffer(new byte[8]), 0, 8, 100L + i);
+            if (i % 2 == 1) {
+                sending.doWork();
+            }
+        }
+    }
+
+    private void confirm(final long sequence) {
+        site.confirm(sequence, control.state().epoch().id(), 1);
+    }
+
+    private Lineage later() {
+        final UUID parent = control.state().epoch().id();
+        return control.state()
+                .lineage
+                .with(new Epoch(
+                        new UUID(1, 1),
+                        parent,
+                        control.state().epoch().number() + 1,
+                        0,
+                        SegmentHeader.NO_HEAD,
+                        0,
+                        Epoch.Cause.SWITCHOVER));
+    }
+
+    private void apply(final Role.Event event) throws IOException {
+        control.update(state -> state.apply(event));
+        writer.commit();
+    }
+
+    /** Checks the last message as a batch with acks=1, as one with acks=all, and as an offer. */
+    private void assertOutcomes(final Outcome... expected) throws IOException {
+        try (MessageSearch search = new MessageSearch(directory, control, Kernels.select())) {
+            final long watermark = search.endBefore(Watermark.of(control)).number();
+            final long end = tracker.writtenCount();
+            assertEquals(
+                    List.of(expected),
+                    List.of(
+                            tracker.outcome(end, false, control.state(), watermark),
+                            tracker.outcome(end, true, control.state(), watermark),
+                            tracker.outcome(ticket)));
+        }
+    }
+
+    @Test
+    void shouldPassFromWrittenToDurableToReplicated() throws IOException {
+        write(2);
+        assertEquals(4, tracker.writtenCount());
+        assertOutcomes(PENDING, PENDING, PENDING);
+        writer.commit();
+        confirm(1);
+        assertOutcomes(ACKNOWLEDGED, PENDING, PENDING);
+        assertEquals(List.of(2L, 101L), List.of(tracker.acknowledgedCount(), tracker.acknowledgedPosition()));
+        confirm(2);
+        assertOutcomes(ACKNOWLEDGED, ACKNOWLEDGED, ACKNOWLEDGED);
+        assertEquals(PENDING, tracker.outcome(4, true, control.state(), 3), "consumers cannot read it yet");
+    }
+
+    @Test
+    void shouldLetOnlyProducersContinueAlone() throws IOException {
+        control.update(state -> state.watermark = Watermark.ALL);
+        write(1);
+        assertOutcomes(PENDING, PENDING, PENDING);
+        writer.commit();
+        assertOutcomes(ACKNOWLEDGED, ACKNOWLEDGED, PENDING);
+    }
+
+    @Test
+    void shouldAcknowledgeDuringASwitchover() throws IOException {
+        write(1);
+        apply(new Role.StopWriter("b"));
+        assertTrue(writer.isStopped());
+        assertOutcomes(ACKNOWLEDGED, PENDING, PENDING);
+        confirm(1);
+        assertOutcomes(ACKNOWLEDGED, ACKNOWLEDGED, ACKNOWLEDGED);
+    }
+
+    @Test
+    void shouldAcknowledgeNothingAfterAFence() throws Exception {
+        write(1);
+        apply(new Role.Fence(later()));
+        confirm(1);
+        assertOutcomes(UNKNOWN, UNKNOWN, UNKNOWN);
+        assertEquals(UNKNOWN, tracker.await(ticket, Long.MAX_VALUE));
+    }
+
+    @Test
+    void shouldIgnoreTheWatermarkOfOtherMessages() throws IOException {
+        write(1);
+        writer.commit();
+        write(1);
+        tracker.close();
+        assertEquals(ACKNOWLEDGED, tracker.outcome(2, true, control.state(), 4));
+        assertEquals(UNKNOWN, tracker.outcome(4, true, control.state(), 4), "of a later writer");
+        final SiteState next = new SiteState(control.header(), false);
+        next.enter(later(), true, 0);
+        assertEquals(UNKNOWN, tracker.outcome(2, true, next, 4), "of a later epoch");
+    }
+
+    @Test
+    void shouldTrackTheMessagesOfAnEarlierWriter() throws IOException {
+        write(2);
+        writer.commit();
+        confirm(1);
+        writer.close();
+        open();
+        assertEquals(2, tracker.acknowledgedCount());
+        assertEquals(ACKNOWLEDGED, tracker.outcome(4, false, control.state(), 2));
+        assertEquals(PENDING, tracker.outcome(4, true, control.state(), 2));
+        confirm(2);
+        assertEquals(4, tracker.acknowledgedCount());
+    }
+
+    @Test
+    void shouldCountFramesAndNeverFall() throws IOException {
+        final CommitTracker frames = new CommitTracker(control, REPLICATED);
+        write(3);
+        writer.commit();
+        confirm(2);
+        assertEquals(List.of(ACKNOWLEDGED, PENDING), List.of(frames.outcome(2), frames.outcome(3)));
+        confirm(0);
+        assertEquals(List.of(3L, 2L), List.of(frames.writtenCount(), frames.acknowledgedCount()));
+    }
+
+    @Test
+    void shouldAcknowledgeInEvenStepsAfterALongPartition() {
+        write(10_000);
+        writer.commit();
+        for (long sequence = 20; sequence <= 10_000; sequence++) {
+            confirm(sequence);
+            final long count = tracker.acknowledgedCount();
+            assertTrue(count <= 2 * sequence && count > 2 * (sequence - 20), "sequence=" + sequence);
+            assertEquals(99 + count, tracker.acknowledgedPosition());
+        }
+        assertEquals(ACKNOWLEDGED, tracker.outcome(ticket));
+    }
+}
