@@ -21,8 +21,14 @@ record DiskPath(DiskFileSystem system, boolean isAbsolute, List<String> names) i
     }
 
     static List<String> split(final String text) {
-        final List<String> names = new ArrayList<>(Arrays.asList(text.split("/", -1)));
-        names.removeIf(String::isEmpty);
+        final List<String> names = new ArrayList<>(4);
+        for (int start = 0, end; start < text.length(); start = end + 1) {
+            final int slash = text.indexOf('/', start);
+            end = slash < 0 ? text.length() : slash;
+            if (end > start) {
+                names.add(text.substring(start, end));
+            }
+        }
         return names;
     }
 
@@ -91,6 +97,9 @@ record DiskPath(DiskFileSystem system, boolean isAbsolute, List<String> names) i
 
     @Override
     public DiskPath normalize() {
+        if (!names.contains(".") && !names.contains("..")) {
+            return this;
+        }
         final List<String> normal = new ArrayList<>();
         for (final String name : names) {
             if (name.equals("..") && !normal.isEmpty() && !normal.getLast().equals("..")) {

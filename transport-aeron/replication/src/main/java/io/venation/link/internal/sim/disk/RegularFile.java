@@ -41,10 +41,9 @@ final class RegularFile extends Node {
     }
 
     void read(final long offset, final MemorySegment target) {
-        cached.read(offset, target);
-        if (unburied.isEmpty()) {
-            target.copyFrom(mapped(offset, target.byteSize()));
-        }
+        final MemorySegment mapped = unburied.isEmpty() ? mapped(offset, target.byteSize()) : MemorySegment.NULL;
+        target.copyFrom(mapped);
+        cached.read(offset + mapped.byteSize(), target.asSlice(mapped.byteSize()));
     }
 
     byte[] readDurable() {

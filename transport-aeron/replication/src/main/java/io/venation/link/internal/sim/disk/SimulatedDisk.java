@@ -5,7 +5,9 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -35,6 +37,9 @@ public final class SimulatedDisk implements AutoCloseable {
 
     private final List<Mount> mounts = new ArrayList<>();
     private final List<Mapping> mappings = new ArrayList<>();
+    /** The audit reads the same few files after each step. */
+    private final Map<String, List<String>> namesByPath = new HashMap<>();
+
     private long changeCount;
 
     long operationCount;
@@ -92,7 +97,7 @@ public final class SimulatedDisk implements AutoCloseable {
 
     /** Returns the sorted absolute paths of all regular files below a directory, which can be missing. */
     public List<String> files(final String directory) {
-        final List<String> names = DiskPath.split(directory);
+        final List<String> names = names(directory);
         final List<String> files = new ArrayList<>();
         addFiles(find(names), names.isEmpty() ? "" : "/" + String.join("/", names), files);
         Collections.sort(files);
@@ -118,7 +123,7 @@ public final class SimulatedDisk implements AutoCloseable {
     }
 
     public boolean exists(final String path) {
-        return find(DiskPath.split(path)) != null;
+        return find(names(path)) != null;
     }
 
     public long length(final String file) {
@@ -140,7 +145,7 @@ public final class SimulatedDisk implements AutoCloseable {
      */
     public byte[] readDurable(final String file) {
         Node node = root;
-        for (final String name : DiskPath.split(file)) {
+        for (final String name : names(file)) {
             node = node instanceof final Directory directory ? directory.certain(name) : null;
         }
         return node instanceof final RegularFile regular ? regular.readDurable() : null;
@@ -157,7 +162,7 @@ public final class SimulatedDisk implements AutoCloseable {
 
     /** Deletes a file or a file tree if it exists, and forces its directory. Open channels keep their files. */
     public void delete(final String fileOrTree) {
-        final List<String> names = DiskPath.split(fileOrTree);
+        final List<String> names = names(fileOrTree);
         final Node node = find(names);
         if (node == root) {
             List.copyOf(root.entries.keySet()).forEach(this::delete);
@@ -170,7 +175,7 @@ public final class SimulatedDisk implements AutoCloseable {
 
     /** Puts a new inode under a name, and creates missing parents. Forces each directory that lacks a durable name for it. */
     public void replace(final String file, final byte[] content) {
-        final List<String> names = DiskPath.split(file);
+        final List<String> names = names(file);
         Node node = root;
         for (int i = 0; i < names.size(); i++) {
             if (!(node instanceof final Directory directory)) {
@@ -194,6 +199,10 @@ public final class SimulatedDisk implements AutoCloseable {
         mappings.clear();
     }
 
+    private List<String> names(final String path) {
+        return namesByPath.computeIfAbsent(path, DiskPath::split);
+    }
+
     /** Returns null if the path is missing. */
     Node find(final List<String> names) {
         Node node = root;
@@ -204,7 +213,7 @@ public final class SimulatedDisk implements AutoCloseable {
     }
 
     private RegularFile file(final String path) {
-        if (find(DiskPath.split(path)) instanceof final RegularFile file) {
+        if (find(names(path)) instanceof final RegularFile file) {
             return file;
         }
         throw new IllegalArgumentException(path + ": is not a regular file");
