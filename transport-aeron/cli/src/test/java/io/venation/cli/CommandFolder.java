@@ -8,6 +8,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.transfer.TreeComparison;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -70,6 +71,21 @@ record CommandFolder(Path path) {
             assertTrue(System.nanoTime() - startNs < TimeUnit.MINUTES.toNanos(2), () -> line + ": " + run);
             Thread.sleep(500);
         }
+    }
+
+    /** Waits until a journal has a consumer that continues at a message. */
+    void awaitConsumer(final String journal, final String name, final int next) throws InterruptedException {
+        await("link status --json " + journal, status -> {
+            try {
+                return JSON.std.mapFrom(status).get("consumers") instanceof final List<?> consumers
+                        && consumers.stream()
+                                .map(consumer -> (Map<?, ?>) consumer)
+                                .anyMatch(consumer -> name.equals(consumer.get("name"))
+                                        && Integer.valueOf(next).equals(consumer.get("next")));
+            } catch (final IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
     }
 
     /** Checks that a command prints each field of the recorded JSON lines, with its value. */

@@ -29,7 +29,7 @@ final class StoredFilesTest {
     private Path path;
 
     @ParameterizedTest
-    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef", "files-a1c51b39"})
+    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef", "files-a1c51b39", "files-c0dc29a5"})
     void shouldRestoreAndExtendTheStore(final String archive) throws Exception {
         final CommandFolder folder = CommandFolder.unpack(archive, path);
         folder.assertPrints("list.json", "snapshot list --store ./store");
@@ -45,7 +45,7 @@ final class StoredFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef", "files-a1c51b39"})
+    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef", "files-a1c51b39", "files-c0dc29a5"})
     void shouldReadTheStoreWithSha3(final String archive) throws Exception {
         final CommandFolder folder = CommandFolder.unpack(archive, path);
 
@@ -55,7 +55,7 @@ final class StoredFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef", "files-a1c51b39"})
+    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef", "files-a1c51b39", "files-c0dc29a5"})
     void shouldContinueToFollow(final String archive) throws Exception {
         final CommandFolder folder = CommandFolder.unpack(archive, path);
         folder.output("snapshot create tuesday ./source/hello.txt --store ./store");
@@ -73,7 +73,7 @@ final class StoredFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef", "files-a1c51b39"})
+    @ValueSource(strings = {"files-dd52d43f", "files-853a9eef", "files-a1c51b39", "files-c0dc29a5"})
     void shouldVerifyTheReceipts(final String archive) throws Exception {
         CommandFolder.unpack(archive, path).assertPrints("inspect.json", "inspect ./receipts");
     }
@@ -111,9 +111,10 @@ final class StoredFilesTest {
     }
 
     /** Both snapshots and their top directories have version 2. One snapshot lacks an unreadable file. */
-    @Test
-    void shouldRestoreModesAndKnowTheIncompleteSnapshot() throws Exception {
-        final CommandFolder folder = CommandFolder.unpack("files-a1c51b39", path);
+    @ParameterizedTest
+    @ValueSource(strings = {"files-a1c51b39", "files-c0dc29a5"})
+    void shouldRestoreModesAndKnowTheIncompleteSnapshot(final String archive) throws Exception {
+        final CommandFolder folder = CommandFolder.unpack(archive, path);
         folder.assertPrints("modes.json", "snapshot list --store ./modes");
 
         folder.output("snapshot create tuesday ./receipts --store ./modes");
@@ -135,7 +136,7 @@ final class StoredFilesTest {
 
     /** The journals have a byte stream, in format 1 and in format 2. */
     @ParameterizedTest
-    @ValueSource(strings = {"files-853a9eef", "files-a1c51b39"})
+    @ValueSource(strings = {"files-853a9eef", "files-a1c51b39", "files-c0dc29a5"})
     void shouldContinueTheLinkWithItsKeys(final String archive) throws Exception {
         final CommandFolder folder = CommandFolder.unpack(archive, path);
         folder.assertPrints("frame.proof.json", "inspect ./frame.proof");
@@ -158,7 +159,7 @@ final class StoredFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"files-853a9eef", "files-a1c51b39"})
+    @ValueSource(strings = {"files-853a9eef", "files-a1c51b39", "files-c0dc29a5"})
     void shouldOpenTheRotatedKeyWithItsPassword(final String archive) throws Exception {
         final Path keys = CommandFolder.unpack(archive, path).path().resolve("rotated-keys");
 

@@ -26,12 +26,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Opens and continues the journals of messages that commit a1c51b39 has written. Only commands touch them.
+ * Opens and continues the journals of messages that a release has written. Only commands touch them.
  *
  * <p>Site a wrote five messages, of which site b got four. Then b took the stream over, and a returned with a rewind. A segment has four
  * frames, and message 2 spans two segments. Message n has the position 10 (n + 1).
@@ -45,12 +47,17 @@ import org.junit.jupiter.params.provider.ValueSource;
  * bridged           tea, milk, from an open Aeron session
  * </pre>
  */
+@ParameterizedClass
+@ValueSource(strings = {"messages-a1c51b39", "messages-c0dc29a5"})
 @Timeout(300)
 final class StoredMessagesTest {
     private static final String LONG =
             IntStream.range(0, 8_000).mapToObj(Integer::toString).collect(Collectors.joining(","));
     private static final String COMMON = "tea\n\n" + LONG + "\nmilk\n";
     private static final String ALL = COMMON + "rice\nsalt\n";
+
+    @Parameter
+    private String archive;
 
     @TempDir
     private Path path;
@@ -61,7 +68,7 @@ final class StoredMessagesTest {
 
     @BeforeEach
     void unpack() throws Exception {
-        folder = CommandFolder.unpack("messages-a1c51b39", path);
+        folder = CommandFolder.unpack(archive, path);
     }
 
     @AfterEach
