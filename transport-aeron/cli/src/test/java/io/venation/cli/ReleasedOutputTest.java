@@ -1,5 +1,6 @@
 package io.venation.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -151,6 +152,45 @@ final class ReleasedOutputTest {
             source.interrupt();
         }
         ReleasedList.assertKept("messages", found);
+    }
+
+    /** The recorded sites have shared consumers, notes of gaps and Kafka's records. */
+    @Test
+    void shouldKeepTheFieldsAndRoutesOfSites() throws Exception {
+        CommandFolder.unpack("sites-c0dc29a5", folder);
+        final String first = FreePort.findAddress();
+        final String second = FreePort.findAddress();
+        json("link read", "@a/orders --from 1000");
+        json("link prove", "@a/orders 1003");
+        json("inspect", "@record.proof");
+        json("link retain", "@a/orders");
+        json("link verify", "@a/orders");
+        json("link consumer --shared", "@a/orders audit --to 1");
+        for (final String journal : List.of("@a/orders", "@b/orders", "@alone/orders", "@gapped")) {
+            json("link status", journal);
+        }
+        try (Threaded b = start("link run @b/orders --keys @b/keys --listen " + second + " --peer " + first)) {
+            try (Threaded a = start("link run @a/orders --keys @a/keys --listen " + first + " --peer " + second)) {
+                run("link write @a/orders --lines --acknowledge replicated=1");
+                a.waitFor(() ->
+                        addLines("GET /status", get(a, "127.0.0.1/status", "")).contains("\"mtu\""));
+                for (final Threaded site : List.of(a, b)) {
+                    get(site, "127.0.0.1/original", "");
+                    get(site, "127.0.0.1/original/orders", "");
+                }
+                json("link promote", "@b/orders");
+                run("link write @b/orders --lines --acknowledge replicated=1");
+                b.interrupt();
+                json("link promote --force", "@a/orders");
+            }
+        }
+        final Path segment = folder.resolve("gapped/frames-0000000000000000");
+        Files.writeString(segment, Files.readString(segment, ISO_8859_1).replace("milk", "MILK"), ISO_8859_1);
+        addLines(
+                "link verify with damage",
+                CommandRun.of(words("link verify --json @gapped")).out());
+        json("link gap", "@gapped");
+        ReleasedList.assertKept("sites", found);
     }
 
     @Test
