@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
@@ -36,12 +37,14 @@ import org.junit.jupiter.params.provider.ValueSource;
  * MixedVersionsTest} builds them. The name of each test of a link contains {@code Link}.
  */
 @ParameterizedClass
-@ValueSource(strings = {MixedVersionsTest.FIRST_RELEASE, "a1c51b39"})
+@ValueSource(strings = {MixedVersionsTest.FIRST_RELEASE, MixedVersionsTest.SECOND_RELEASE, "c0dc29a5"})
 @EnabledIfEnvironmentVariable(named = "VENATION_RELEASED", matches = ".+")
 @Timeout(900)
 final class MixedVersionsTest {
     /** Its links have only byte streams. */
     static final String FIRST_RELEASE = "853a9eef";
+    /** Its links have messages, but no epochs and no compression. */
+    static final String SECOND_RELEASE = "a1c51b39";
 
     private static final List<String> NAMES = List.of("a", "b", "c");
     /** A line that needs several frames. */
@@ -60,6 +63,7 @@ final class MixedVersionsTest {
 
     private final List<Forked> processes = new ArrayList<>();
     private final String address = FreePort.findAddress();
+    private final String secondAddress = FreePort.findAddress();
     private CommandFolder folder;
 
     @BeforeEach
@@ -270,6 +274,7 @@ final class MixedVersionsTest {
 
     @Test
     void shouldNotPromoteALinkBesideAReleasedWriter() throws Exception {
+        assumeFalse(hasEpochs(), "the writer of this release stops for a promotion");
         final String other = FreePort.findAddress();
         final String write =
                 "link write ./a/orders --acknowledge replicated=1" + (release.equals(FIRST_RELEASE) ? "" : " --lines");
@@ -299,7 +304,7 @@ final class MixedVersionsTest {
 
     @Test
     void shouldRefuseACompressedLinkToReleasedPrograms() throws Exception {
-        assumeMessages();
+        assumeTrue(release.equals(SECOND_RELEASE), "this release has no messages, or can read compressed ones");
         final String compress = "link write ./orders --lines --compress zstd";
         final String source = "link source ./orders --keys ./server";
         output(Version.RELEASED, "link write ./orders --lines", "one\n");
@@ -323,6 +328,106 @@ final class MixedVersionsTest {
         output(Version.CURRENT, "link write ./orders --lines --acknowledge replicated=1", "five\n");
         assertEquals("one\ntwo\nthree\n" + LONG + "five\n", output(Version.CURRENT, "link read ./copy"));
         assertTrue(start(Version.RELEASED, "link read ./copy").outcome().err().contains("has version 3"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RELEASED, CURRENT", "CURRENT, RELEASED"})
+    void shouldSwitchALinkOverAndBackWithASharedConsumer(final Version a, final Version b) throws Exception {
+        prepareSites();
+        output(a, "link write ./a/orders --lines --compress zstd", "one\n");
+        runSiteA(a, "");
+        runSiteB(b);
+        replicate(a, "./a/orders", LONG);
+        output(a, "link consumer ./a/orders billing --shared --to 1");
+        folder.awaitConsumer("./b/orders", "billing", 1);
+
+        output(b, "link promote ./b/orders");
+        replicate(b, "./b/orders", "three\n");
+        assertRole(a, "./a/orders", "copy", 1);
+        assertEquals(LONG + "three\n", output(b, "link read ./b/orders --consumer billing"));
+        folder.awaitConsumer("./a/orders", "billing", 3);
+
+        output(a, "link promote ./a/orders");
+        replicate(a, "./a/orders", "four\n");
+        assertRole(b, "./b/orders", "copy", 2);
+        assertEquals("four\n", output(a, "link read ./a/orders --consumer billing"));
+        folder.awaitConsumer("./b/orders", "billing", 4);
+        assertEquals("one\n" + LONG + "three\nfour\n", output(b, "link read ./b/orders"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RELEASED, CURRENT", "CURRENT, RELEASED"})
+    void shouldFailALinkOverAndRewindASharedConsumer(final Version a, final Version b) throws Exception {
+        prepareSites();
+        output(a, "link write ./a/orders --lines", "one\n");
+        final Forked lost = runSiteA(a, "");
+        runSiteB(b);
+        replicate(a, "./a/orders", "two\n");
+        end(lost);
+        output(a, "link write ./a/orders --lines", "lost\n");
+        output(a, "link consumer ./a/orders billing --shared --to 3");
+
+        output(b, "link promote ./b/orders --force");
+        runSiteA(a, " --rewind");
+        replicate(b, "./b/orders", "three\n");
+
+        assertRole(a, "./a/orders", "copy", 1);
+        assertEquals("one\ntwo\nthree\n", output(a, "link read ./a/orders"));
+        assertEquals("lost\n", output(a, "link read ./a/orders/tail-1"));
+        folder.awaitConsumer("./b/orders", "billing", 2);
+        assertEquals("three\n", output(b, "link read ./b/orders --consumer billing"));
+    }
+
+    @Test
+    void shouldStopAReleasedWriterForTheSwitchoverOfALink() throws Exception {
+        prepareSites();
+        output(Version.RELEASED, "link write ./a/orders --lines", "one\n");
+        runSiteA(Version.CURRENT, "");
+        runSiteB(Version.CURRENT);
+        final Forked writer = start(
+                Version.RELEASED, "link write ./a/orders --lines --acknowledge replicated=1 --print-acknowledged");
+        try (OutputStream in = writer.process().getOutputStream()) {
+            in.write("two\n".getBytes(UTF_8));
+            in.flush();
+            writer.waitFor(() -> writer.out().contains("acknowledged 2"));
+
+            output(Version.CURRENT, "link promote ./b/orders");
+
+            assertEquals(1, writer.outcome().exitCode());
+        }
+        replicate(Version.RELEASED, "./b/orders", "three\n");
+        assertEquals("one\ntwo\nthree\n", output(Version.RELEASED, "link read ./a/orders"));
+    }
+
+    private boolean hasEpochs() {
+        return !release.equals(FIRST_RELEASE) && !release.equals(SECOND_RELEASE);
+    }
+
+    /** Lets the sites a and b trust each other, or skips the test if the release lacks {@code link run}. */
+    private void prepareSites() throws Exception {
+        assumeTrue(hasEpochs(), "this release has no epochs");
+        final TestNode a = new TestNode(path.resolve("a-keys"));
+        final TestNode b = new TestNode(path.resolve("b-keys"));
+        a.trust("b", b, "--allow", "read:orders,promote:orders", "--at", secondAddress);
+        b.trust("a", a, "--allow", "read:orders,promote:orders", "--at", address);
+    }
+
+    private Forked runSiteA(final Version version, final String options) throws Exception {
+        return listen(version, "link run ./a/orders --keys ./a-keys --peer b" + options, address);
+    }
+
+    private void runSiteB(final Version version) throws Exception {
+        listen(version, "link run ./b/orders --keys ./b-keys --peer a", secondAddress);
+    }
+
+    private void replicate(final Version version, final String journal, final String lines) throws Exception {
+        output(version, "link write " + journal + " --lines --acknowledge replicated=1", lines);
+    }
+
+    private void assertRole(final Version version, final String journal, final String role, final int epoch)
+            throws Exception {
+        final Map<String, Object> status = JSON.std.mapFrom(output(version, "link status --json " + journal));
+        assertEquals(List.of(role, epoch), List.of(status.get("role"), status.get("epoch")));
     }
 
     private void assumeMessages() {
