@@ -73,15 +73,15 @@
     <!-- The tests in dataplane are short, so less inlining saves more time in the compiler than it costs in the tests. -->
     <test.dataplane.options>-XX:FreqInlineSize=70 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=6</test.dataplane.options>
     <!-- Most tests in transport-aeron start and stop drivers and nodes, and are faster without the optimizing compiler. That compiler can
-         expose races, so the profiles slow and long set level 4. -->
+         expose races, so the profiles slow, nightly and long set level 4. -->
     <test.compiler.level>1</test.compiler.level>
     <!-- Level 1 would shrink the code cache to 48 MiB. ClassArchive explains the counters. -->
     <test.transport.options>-XX:TieredStopAtLevel=${test.compiler.level} -XX:ReservedCodeCacheSize=240m
       -Daeron.counters.buffer.length=1m</test.transport.options>
     <!-- target of make; check adds the sanitizers, the constant-time test and the emulated aarch64 -->
     <kernel.tests>run_tests</kernel.tests>
-    <!-- The profile slow adds the tests with the tags slow and large. The profile long adds those with slow and long. -->
-    <excludedGroups>slow,large,long</excludedGroups>
+    <!-- Each of these tags has a profile, which adds its tests and those of the tags before it. -->
+    <excludedGroups>slow,nightly,long</excludedGroups>
     <junit.version>6.1.3</junit.version>
     <slf4j.version>2.0.17</slf4j.version>
   </properties>
@@ -543,12 +543,20 @@
         </plugins>
       </build>
     </profile>
-    <!-- adds the slow fault tests, and those of gigabytes and of tens of thousands of files; .ci/run uses it -->
+    <!-- adds the slow tests of streams, links and Kafka, and one run of each other feature; .ci/run uses it -->
     <profile>
       <id>slow</id>
       <properties>
-        <excludedGroups>long</excludedGroups>
+        <excludedGroups>nightly,long</excludedGroups>
         <kernel.tests>check</kernel.tests>
+        <test.compiler.level>4</test.compiler.level>
+      </properties>
+    </profile>
+    <!-- also adds the slow tests of nodes, ledgers, stores, files and benchmarks; .ci/long uses it -->
+    <profile>
+      <id>nightly</id>
+      <properties>
+        <excludedGroups>long</excludedGroups>
         <test.compiler.level>4</test.compiler.level>
       </properties>
     </profile>
@@ -591,7 +599,7 @@
         </pluginManagement>
       </build>
       <properties>
-        <excludedGroups>large</excludedGroups>
+        <excludedGroups/>
         <kernel.tests>check</kernel.tests>
         <test.compiler.level>4</test.compiler.level>
         <!-- The simulations run for hours, so they use the default inlining. -->

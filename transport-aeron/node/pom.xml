@@ -98,4 +98,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- This profile adds no test here. The profile nightly runs the quick ones with the optimizing compiler. -->
+    <profile>
+      <id>slow</id>
+      <properties>
+        <test.compiler.level>1</test.compiler.level>
+      </properties>
+    </profile>
+  </profiles>
 </project>

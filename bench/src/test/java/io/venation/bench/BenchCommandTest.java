@@ -65,7 +65,7 @@ final class BenchCommandTest {
         "sync --frames 500 --differing 10 --rounds 2, 1",
         "replicate --mib 8 --rounds 1, 2"
     })
-    @Tag("slow")
+    @Tag("nightly")
     void shouldPrintRowsOfFiles(final String benchmark, final int rowCount) throws IOException, InterruptedException {
         assertRows(rowCount, benchmark, "--dir", directory.toString());
     }
@@ -86,7 +86,7 @@ final class BenchCommandTest {
      * loading the code fails and prints two stack traces.
      */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldUnpackNoNativeLibraryInTheHomeDirectoryForAStore() throws IOException, InterruptedException {
         final Path home = Files.createDirectory(directory.resolve("home"));
         final Path file = Files.writeString(directory.resolve("file"), "text");

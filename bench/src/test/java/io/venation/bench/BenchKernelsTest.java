@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the benchmarks of the hash kernels. */
-@Tag("slow")
+@Tag("nightly")
 final class BenchKernelsTest {
     @TempDir
     private Path directory;

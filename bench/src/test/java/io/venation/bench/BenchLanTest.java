@@ -29,7 +29,7 @@ final class BenchLanTest {
     private Path directory;
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldCompareSendWithTlsInEthernetPacketsAndLeaveNoFile() throws IOException, InterruptedException {
         final String cause = EmulatedLine.ethernetUnavailabilityCause();
         assumeTrue(cause == null, cause);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs parts of {@code bench messages} with few messages. */
 final class BenchMessagesTest {
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldMeasurePeersInOneRunAndLeaveNoFile(@TempDir final Path directory)
             throws IOException, InterruptedException {
         final List<Object> rows = JSON.std.listFrom(BenchRuns.output(

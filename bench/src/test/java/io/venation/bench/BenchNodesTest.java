@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the benchmarks of a network of nodes. */
-@Tag("slow")
+@Tag("nightly")
 final class BenchNodesTest {
     @ParameterizedTest
     @CsvSource({

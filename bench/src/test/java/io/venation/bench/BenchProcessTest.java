@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the benchmarks that start other processes. */
-@Tag("slow")
+@Tag("nightly")
 final class BenchProcessTest {
     @TempDir
     private Path directory;

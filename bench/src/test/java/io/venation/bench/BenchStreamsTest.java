@@ -38,7 +38,7 @@ final class BenchStreamsTest {
 
     @ParameterizedTest
     @CsvSource({"monitoring --rounds 1 --warm-up 0, 3", "ipc --rounds 1 --millis 50 --workers 1, 5"})
-    @Tag("slow")
+    @Tag("nightly")
     void shouldPrintRows(final String benchmark, final int rowCount) throws IOException, InterruptedException {
         assertRows(rowCount, benchmark);
     }
@@ -49,7 +49,7 @@ final class BenchStreamsTest {
         "ipc, raw sealed peer:chronicle-queue",
         "udp, raw sealed raw-encrypted sealed-encrypted peer:tcp-commons-codec"
     })
-    @Tag("slow")
+    @Tag("nightly")
     void shouldMeasurePeersInTheSameRun(final String what, final String variants)
             throws IOException, InterruptedException {
         final List<Object> rows = JSON.std.listFrom(output("bench", what, "--rounds", "1", "--millis", "50", "--json"));

@@ -51,7 +51,7 @@ final class TutorialsTest {
     private Path home;
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldMeasureAndCompareAsThePageShows() throws IOException, InterruptedException {
         follow("benchmarks");
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("slow")
+@Tag("nightly")
 final class LoadsScenarioTest {
     /** The first seeds fail without a plan. In the last two, one small shard is too busy. */
     @ParameterizedTest

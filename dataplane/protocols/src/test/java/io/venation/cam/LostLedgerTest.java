@@ -31,7 +31,7 @@ final class LostLedgerTest extends ScenarioContract {
      */
     @ParameterizedTest
     @ValueSource(longs = {793, -718_255_265_233_196_082L, 8_622_517_764_208_109_163L, 2_762})
-    @Tag("slow")
+    @Tag("nightly")
     void shouldLoseNoFramesOfUploadsThatSpanTheRecovery(final long seed) {
         assertNull(failure(seed));
     }

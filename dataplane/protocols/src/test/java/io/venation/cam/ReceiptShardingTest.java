@@ -84,7 +84,7 @@ final class ReceiptShardingTest {
      */
     @ParameterizedTest
     @CsvSource({"5, 0, 1.15", "30, 0, 1.15", "60, 1000, 1.15", "200, 1000, 1.17"})
-    @Tag("slow")
+    @Tag("nightly")
     void shouldBalanceReadsInTenIntervals(final int nodeCount, final int cacheSize, final double mostStored) {
         final ShardNetwork network = network(3, nodeCount, 100_000);
         final ZipfReads reads = new ZipfReads(100_000, nodeCount, cacheSize, new SplittableRandom(1));

@@ -92,7 +92,7 @@ final class StoreCodecTest {
 
     /** A damaged message is refused, or is another valid one. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRefuseDamagedMessagesWithLittleMemory() {
         decodeDamagedMessages(Long.MAX_VALUE); // the JVM allocates memory when it runs a line for the first time
         decodeDamagedMessages(ALLOCATION_LIMIT);

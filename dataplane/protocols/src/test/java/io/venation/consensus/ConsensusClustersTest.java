@@ -513,7 +513,7 @@ final class ConsensusClustersTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldApplyAllCommandsAfterFaults() {
         for (long seed = 0; seed < SEED_COUNT; seed++) {
             applyAfterFaults(seed);

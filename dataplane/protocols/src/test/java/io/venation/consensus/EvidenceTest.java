@@ -189,7 +189,7 @@ final class EvidenceTest {
 
     /** One branch ends in round 2. The other one begins after the first turn, and is longer than the memory of a running member. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldProveAnOldForkWithTheRecordsOfTwoMembers() {
         final List<Digest> members = List.of(liar, world.newId(), world.newId(), world.newId());
         final List<Digest> first = members.subList(0, 3);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One of four members is two nodes with one key. No schedule of leaders and cuts lets the others disagree. */
-@Tag("slow")
+@Tag("nightly")
 final class TwinsTest {
     private static final int SCHEDULE_COUNT = Integer.getInteger("venation.sim.schedules", 300);
     private static final long FIRST_SEED = Long.getLong("venation.sim.first", 0);

@@ -87,7 +87,7 @@ final class EpochHistoryTest {
 
     /** The ledger begins an epoch with the same members whenever its log is long. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldContainOnlyTheChangesAndTheLatestEpochs() {
         begin(400, founder);
         begin(300, second);

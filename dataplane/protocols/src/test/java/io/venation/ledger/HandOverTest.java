@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Kills a node at each step of a hand-over from the nodes 0, 1 and 2 to the nodes 1, 2 and 3. Node 4 writes all the time. */
-@Tag("slow")
+@Tag("nightly")
 final class HandOverTest {
     private static final long NEXT_EPOCH = 3;
     private static final long LIMIT_MS = 120_000;

@@ -78,7 +78,7 @@ final class MapProofTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRefuseOtherBytes() {
         changeBytes(11);
     }

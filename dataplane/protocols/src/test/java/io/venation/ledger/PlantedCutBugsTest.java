@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Shows that the simulator finds mistakes with provisional writes. Each bug has the seed that found it. */
-@Tag("slow")
+@Tag("nightly")
 final class PlantedCutBugsTest {
 
     /** Changes a map in a wrong way. */

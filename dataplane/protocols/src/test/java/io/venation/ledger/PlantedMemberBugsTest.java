@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Shows what one liar could do without the rules for changes of the members. Each bug has the seed that found it. */
-@Tag("slow")
+@Tag("nightly")
 final class PlantedMemberBugsTest {
     private enum Bug {
         CHANGES_THE_MEMBERS_WITH_ONE_SIGNATURE(1, () -> new MembersScenario() {

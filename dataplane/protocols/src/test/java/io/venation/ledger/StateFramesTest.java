@@ -176,7 +176,7 @@ final class StateFramesTest {
      * states come.
      */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldLimitTheStore() {
         final int entryCount = 100_000;
         final byte[][] commands = new byte[BATCH_COUNT][];

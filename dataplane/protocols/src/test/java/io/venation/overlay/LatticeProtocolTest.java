@@ -121,7 +121,7 @@ final class LatticeProtocolTest {
 
     @ParameterizedTest
     @CsvSource({"480", "4800"})
-    @Tag("slow")
+    @Tag("nightly")
     void shouldReachAllLiveNodesOnABadNetwork(final int count) {
         final World world = world(count, 0.2);
         final int deadCount = count * 3 / 10;

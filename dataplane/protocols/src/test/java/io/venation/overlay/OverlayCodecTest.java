@@ -57,7 +57,7 @@ final class OverlayCodecTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRefuseDamagedMessagesWithLittleMemory() {
         decodeDamagedMessages(Long.MAX_VALUE); // the JVM allocates memory when it runs a line for the first time
         decodeDamagedMessages(ALLOCATION_LIMIT);

@@ -67,7 +67,7 @@ public abstract class ScenarioContract {
 
     /** The message of a failure contains the seed. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldKeepItsGuaranteesWithNewSeeds() {
         run(new SplittableRandom().longs(Integer.getInteger("venation.sim.seeds", quickSeedCount())));
     }

@@ -249,7 +249,7 @@ class ReplicaFetchTest {
 
     /** The next source gets the rest of a window that was announced to the one that has failed. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldAskTheNextSourceIfOneFailsWithAnnouncedFrames() throws IOException {
         final byte[] bytes = SnapshotFixture.bytes(3, 4 * FrameSource.FETCH_LIMIT * LatticeFrame.LENGTH);
         final Digest root = SnapshotFixture.write(fixture.source, bytes);

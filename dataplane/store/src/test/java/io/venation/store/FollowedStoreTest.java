@@ -271,7 +271,7 @@ class FollowedStoreTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldComeToTheSameThoughItsProcessIsKilled() throws Exception {
         final SplittableRandom random = new SplittableRandom(SEED);
         final Path steps = Files.createFile(folder.resolve("steps"));

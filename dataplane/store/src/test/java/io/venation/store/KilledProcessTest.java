@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills a process while it puts, pins, sweeps, forces, closes and opens. No completed operation may be lost, because
  * the pages belong to the kernel. {@code -Dvenation.store.kills=500} runs 500 kills instead of a few.
  */
-@Tag("slow")
+@Tag("nightly")
 class KilledProcessTest {
     private static final int KILL_COUNT = Integer.getInteger("venation.store.kills", 4);
     private static final long SEED = Long.getLong("venation.store.seed", 96);

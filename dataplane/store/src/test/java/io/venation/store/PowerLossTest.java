@@ -33,7 +33,7 @@ class PowerLossTest {
     private final FrameKernels kernels = Kernels.select();
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldKeepWhatWasAcknowledged() throws IOException {
         final SplittableRandom random = new SplittableRandom(SEED);
         try (StoreWorkload workload = new StoreWorkload(SEED, kernels)) {

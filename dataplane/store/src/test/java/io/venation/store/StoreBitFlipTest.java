@@ -155,7 +155,7 @@ class StoreBitFlipTest {
 
     @ParameterizedTest
     @MethodSource("regions")
-    @Tag("slow")
+    @Tag("nightly")
     void shouldLoseNothingButTheFrameThatTheBitIsIn(final Region region, final boolean isKilled) throws IOException {
         final SplittableRandom random = new SplittableRandom(SEED + region.ordinal());
         for (int flip = 0; flip < FLIP_COUNT; flip++) {
@@ -178,7 +178,7 @@ class StoreBitFlipTest {
      */
     @ParameterizedTest
     @MethodSource("regions")
-    @Tag("slow")
+    @Tag("nightly")
     void shouldReportABitThatHasAChecksum(final Region region, final boolean isKilled) throws IOException {
         final SplittableRandom random = new SplittableRandom(SEED + region.ordinal());
         for (int flip = 0; flip < Math.ceilDiv(FLIP_COUNT, 2); flip++) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Compares a store with a model over random operations. Between them, the store is closed, or left like a killed
  * process, and opened again.
  */
-@Tag("slow")
+@Tag("nightly")
 class StoreModelTest {
     private static final int STEP_COUNT = 600;
 

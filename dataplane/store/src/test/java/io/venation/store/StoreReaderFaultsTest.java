@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * reader must get only correct frames, and must stop when it is told to. {@code -Dvenation.store.kills=500} kills 50
  * writers.
  */
-@Tag("slow")
+@Tag("nightly")
 class StoreReaderFaultsTest {
     private static final long SEED = Long.getLong("venation.store.seed", 96);
     private static final int KILL_COUNT = Math.max(2, Integer.getInteger("venation.store.kills", 4) / 10);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * work, and neither temporary files nor shared memory may remain. {@link StoppedProcessTest} tests SIGSTOP, and {@code
  * StoreDiskTest} tests {@code store put} on such disks.
  */
-@Tag("slow")
+@Tag("nightly")
 final class CommandFaultsTest {
     private static final Map<String, Integer> EXIT_CODES = Map.of("INT", 130, "TERM", 143, "KILL", 137);
     /** A receiver forces its store after this number of new bytes. Other processes then see the frames. */

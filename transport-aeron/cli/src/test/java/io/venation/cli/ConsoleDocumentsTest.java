@@ -109,19 +109,25 @@ final class ConsoleDocumentsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "docs/guides/link.md, 8",
-        "docs/operating/security.md, 6",
-        "docs/guides/network.md, 4",
-        "docs/guides/ledger.md, 6"
-    })
+    @CsvSource({"docs/guides/link.md, 8", "docs/operating/security.md, 6"})
     void shouldShowWhatTheCommandsPrint(final String document, final int commandCount) throws Exception {
+        runDocument(document, commandCount);
+    }
+
+    private void runDocument(final String document, final int commandCount) throws Exception {
         Files.writeString(Files.createDirectories(folder.resolve("site-a")).resolve("report.csv"), "1,2,3");
         try {
             assertEquals(commandCount, runSession(document, 0));
         } finally {
             CloseHelper.closeAll(servers);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"docs/guides/network.md, 4", "docs/guides/ledger.md, 6"})
+    @Tag("nightly")
+    void shouldShowWhatTheCommandsOfNodesPrint(final String document, final int commandCount) throws Exception {
+        runDocument(document, commandCount);
     }
 
     @Test

@@ -114,7 +114,7 @@ class CopiedModesTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRestoreIntoTheDirectoryOfAnotherUser() throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")));
         inStore("snapshot", "create", "all", source);

@@ -79,7 +79,7 @@ final class KeyedServicesTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldNameThePathOfATransfer() throws Exception {
         final String file = Files.writeString(folder.resolve("file"), "text").toString();
         server.trust("site-b", client, "--allow", "send:" + path("inbox"));

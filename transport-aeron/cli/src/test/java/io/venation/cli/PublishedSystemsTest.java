@@ -117,7 +117,7 @@ final class PublishedSystemsTest {
     /** A {@code try} command starts processes and takes long, so only {@code TryCommandTest} runs it. */
     @ParameterizedTest
     @MethodSource("commands")
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRunEachCommand(final String command) throws IOException {
         if (command.startsWith("try ")) {
             final Path test = ROOT.resolve(

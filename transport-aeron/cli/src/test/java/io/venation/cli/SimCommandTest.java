@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SimCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"bank", "cut", "ledger", "nodes"})
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRunNewSeeds(final String scenario) {
         final CommandRun run = CommandRun.of("sim", scenario, "--seeds", "3");
         assertEquals(0, run.exitCode(), run::toString);

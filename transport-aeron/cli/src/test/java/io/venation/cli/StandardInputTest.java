@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code store put -} as a process, with the store in the environment. */
-@Tag("slow")
+@Tag("nightly")
 class StandardInputTest {
     @TempDir
     private Path store;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * stopped at the same time, because only the stop has a fixed duration. Their streams are paced, as between machines.
  */
 @Timeout(240)
-@Tag("slow")
+@Tag("nightly")
 final class StoppedProcessTest {
     private static final long STOPPED_MS = TimeUnit.SECONDS.toMillis(15);
 

@@ -72,7 +72,7 @@ final class StoredNetworkTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldReadAndExtendTheLedgersAndTheStore() throws Exception {
         for (final String name : NAMES) {
             launch(name, NodeContext::store);

@@ -19,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs commands in a JVM that denies the memory access methods of {@code sun.misc.Unsafe}. */
-@Tag("slow")
 final class WithoutUnsafeTest {
     private final String address = FreePort.findAddress();
 
@@ -40,6 +39,7 @@ final class WithoutUnsafeTest {
                 "receive --listen ADDRESS --page 0 --store DIR/new",
                 "node start --listen ADDRESS --page 0 --dir DIR/node --ledger"
             })
+    @Tag("nightly")
     void shouldNameTheFlagThatAStoreNeeds(final String line) throws Exception {
         prepare("store put DIR/file --store DIR/old");
         final CommandRun run = run(line, "");
@@ -50,6 +50,7 @@ final class WithoutUnsafeTest {
     }
 
     @Test
+    @Tag("nightly")
     void shouldReadAStore() throws Exception {
         final String root =
                 prepare("store put DIR/file --store DIR/old").lines().toList().getLast();
@@ -58,6 +59,7 @@ final class WithoutUnsafeTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldReplicateAnEncryptedLink() throws Exception {
         trust("read:orders");
         try (Forked source = start("link source DIR/orders --listen ADDRESS --page 0 --keys DIR/keys")) {
@@ -72,6 +74,7 @@ final class WithoutUnsafeTest {
     }
 
     @Test
+    @Tag("nightly")
     void shouldSendAnEncryptedFile() throws Exception {
         trust("send:DIR/inbox");
         final Path inbox = Files.createDirectory(folder.resolve("inbox"));

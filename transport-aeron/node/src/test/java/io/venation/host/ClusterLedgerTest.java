@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ClusterLedgerTest extends LedgerNodes {
     /** The callback runs on the thread of the ledger. So that thread reads the arrays only after their change. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldCopyTheArraysOfAProvisionalWrite() throws Exception {
         final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
         final ClusterLedger ledger = node.ledger();
@@ -92,7 +92,7 @@ final class ClusterLedgerTest extends LedgerNodes {
 
     /** A killed node leaves unreachable frames in its store. The test adds such a frame after a normal stop. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldFreeUnusedFramesAtTheStart() throws Exception {
         final int port = FreePort.find(PORT_COUNT);
         final VenationNode node = launch("a", port, null);
@@ -114,7 +114,7 @@ final class ClusterLedgerTest extends LedgerNodes {
 
     /** The test captures all traffic of three nodes: commands, votes, receipts, frames of states, and a hand-over to two new members. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldSendNoPlainText() throws Exception {
         final String secret = "orders-of-2026.csv";
         final List<AutoCloseable> lines = new ArrayList<>();
@@ -270,7 +270,7 @@ final class ClusterLedgerTest extends LedgerNodes {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRebuildItsHistoryUnlessItIsTheOnlyMember() throws Exception {
         final int[] ports = {FreePort.find(PORT_COUNT), FreePort.find(PORT_COUNT)};
         final VenationNode member = launch("a", ports[0], null);
@@ -290,7 +290,7 @@ final class ClusterLedgerTest extends LedgerNodes {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldNotTakeItsLedgerIntoAnotherNetwork() throws Exception {
         final int port = FreePort.find(PORT_COUNT);
         final VenationNode old = launch("a", port, null);

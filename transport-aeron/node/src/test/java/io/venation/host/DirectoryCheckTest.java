@@ -109,7 +109,7 @@ final class DirectoryCheckTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldHaltWithoutItsPeersOrWithAnotherNetworkId() throws Exception {
         try (VenationNode first = launch("a", null)) {
             final Invitation invitation = first.invite(TimeUnit.HOURS.toMillis(1));

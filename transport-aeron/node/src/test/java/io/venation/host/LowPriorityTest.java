@@ -35,7 +35,7 @@ class LowPriorityTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 15})
-    @Tag("slow")
+    @Tag("nightly")
     void shouldPutTheCompilerBelowTheCommand(final int added) throws Exception {
         final List<String> command = new ArrayList<>(List.of("nice", "-n", String.valueOf(added)));
         // One compiler thread of each kind, which lives as long as the JVM.

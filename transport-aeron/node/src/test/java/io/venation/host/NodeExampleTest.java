@@ -65,7 +65,7 @@ final class NodeExampleTest {
         "chronicle-, needs the library net.openhft:chronicle-bytes",
         "no such library, --add-opens=java.base/jdk.internal.misc"
     })
-    @Tag("slow")
+    @Tag("nightly")
     void shouldNameWhatIsMissingBeforeItFoundsANetwork(final String omitted, final String message) throws Exception {
         final String all = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         final String classPath = Arrays.stream(all.split(File.pathSeparator))

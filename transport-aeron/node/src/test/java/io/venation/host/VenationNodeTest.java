@@ -131,7 +131,7 @@ class VenationNodeTest {
 
     /** The node that has invited it is gone, and the remaining member has never met it. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldReturnToItsNetworkWithANewJoinLine() throws Exception {
         final VenationNode first = launch(context("a"));
         final Invitation firstLine = first.invite(DAY_MS);
@@ -191,7 +191,7 @@ class VenationNodeTest {
 
     /** The removed node is still a member of the overlay, and still has a valid join line. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRefuseAMemberWhoseKeyWasRemoved() throws Exception {
         final VenationNode first = launch(context("a"));
         final Invitation invitation = first.invite(DAY_MS);
@@ -236,7 +236,7 @@ class VenationNodeTest {
 
     /** {@code decode} returns no action for the thread of the overlay if the ledger has taken the message. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldPassNoMessageOfARemovedNodeToTheLedger() throws Exception {
         final VenationNode first =
                 launch(context("a").listen("127.0.0.1:" + FreePort.find(5)).ledger());
@@ -278,7 +278,7 @@ class VenationNodeTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldNotCountRemovedNodes() throws Exception {
         final VenationNode first = launch(context("a"));
         final VenationNode second = launch(context("b").invitation(first.invite(DAY_MS)));
@@ -292,7 +292,7 @@ class VenationNodeTest {
 
     /** For example, the output of the listener is a full disk. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldConfirmMessagesAlthoughTheListenerFails() throws Exception {
         final VenationNode first = launch(context("a"));
         launch(context("b").invitation(first.invite(DAY_MS)).onBroadcast(broadcast -> {
@@ -310,7 +310,7 @@ class VenationNodeTest {
 
     /** The log can be on the same full disk. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldContinueAfterAFullDiskAlthoughTheLogFails() throws Exception {
         Files.createDirectories(directory.resolve("a/overlay.new")); // the first attempt to write the file fails
         final VenationNode node = launch(context("a").onError(error -> {

@@ -39,10 +39,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 final class StoreCloseTest extends CloseContract {
     private static final int DIGEST_COUNT = 4;
     private static final long FRAME = StoreContent.allocate(LatticeFrame.LENGTH);
+
+    @Override
+    @Test
+    @Tag("nightly")
+    @SuppressWarnings("JUnitMethodInvoked") // the override only changes the tag
+    void shouldCloseBesideCallsAndFreeDirectMemory() throws Exception {
+        super.shouldCloseBesideCallsAndFreeDirectMemory();
+    }
 
     @Override
     List<Subject> subjects() {

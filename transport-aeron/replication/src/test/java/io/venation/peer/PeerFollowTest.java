@@ -176,7 +176,7 @@ class PeerFollowTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldGoOnWhereItWasInterrupted() throws Exception {
         long sequence = 0;
         for (int round = 0; round < 8; round++) {
@@ -287,7 +287,7 @@ class PeerFollowTest {
      * Compares the changes and their positions. Another log that starts at any of these positions must continue there.
      */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldShowTheLogAsTheStoreItselfDoes() throws Exception {
         for (int i = 0; i < 100; i++) {
             step();

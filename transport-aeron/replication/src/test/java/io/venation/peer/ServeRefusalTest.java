@@ -110,7 +110,7 @@ class ServeRefusalTest {
 
     @Test
     @SmallProfile
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRefuseQuestionsThatBreakARule() throws Exception {
         for (final int length : List.of(0, 31, 33, 65 * 32)) {
             try (PeerForger peer = new PeerForger(serve)) {
@@ -143,7 +143,7 @@ class ServeRefusalTest {
 
     @Test
     @SmallProfile
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRefuseReconciliationsThatAreNone() throws Exception {
         final byte[] part = new byte[PeerProtocol.PART_LIMIT + 1];
         try (PeerForger peer = new PeerForger(serve)) {
@@ -197,7 +197,7 @@ class ServeRefusalTest {
 
     @Test
     @SmallProfile
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRefuseQuestionsForALogThatThereIsNot() throws Exception {
         final UUID id;
         try (StoreReader reader = new StoreReader(folder, serve.kernels, VerifyPolicy.NEVER)) {
@@ -259,7 +259,7 @@ class ServeRefusalTest {
 
     @Test
     @SmallProfile
-    @Tag("slow")
+    @Tag("nightly")
     void shouldOutliveWhateverIsSent() throws Exception {
         for (long seed = 0; seed < 60; seed++) {
             final SplittableRandom random = new SplittableRandom(seed);
@@ -363,7 +363,7 @@ class ServeRefusalTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldLeaveAPeerThatTakesNothingAndServeTheOthers() throws Exception {
         final byte[] digests = new byte[PeerProtocol.FRAMES_LIMIT * PeerProtocol.DIGEST_LENGTH];
         int count = 0;
@@ -391,7 +391,7 @@ class ServeRefusalTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldGiveWhatItHasPromisedThoughItIsSweptMeanwhile() throws Exception {
         final byte[] digests = new byte[PeerProtocol.FRAMES_LIMIT * PeerProtocol.DIGEST_LENGTH];
         int count = 0;

@@ -106,7 +106,7 @@ class StoreClientTest {
     @EnumSource(
             value = TestLink.Channel.class,
             names = {"IPC", "UDP_62400", "UDP_6272", "UDP_1440"})
-    @Tag("slow")
+    @Tag("nightly")
     void shouldFetchAllThatARootStandsOn(final TestLink.Channel channel) throws Exception {
         final Digest root = TestServe.fill(folder.resolve("source"), 1, 30_000_000, 0, 100, 12_288, 500_000);
         try (TestServe serve = new TestServe(channel, folder.resolve("source"), LIMIT)) {
@@ -199,7 +199,7 @@ class StoreClientTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldServeManyAtOnceAndRefuseThoseAboveTheLimit() throws Exception {
         final Digest root = TestServe.fill(folder.resolve("source"), 3, 8_000_000, 4_000);
         try (TestServe serve = new TestServe(TestLink.Channel.UDP_62400, folder.resolve("source"), 3);
@@ -312,7 +312,7 @@ class StoreClientTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldGoOnWhereAPeerThatIsGoneHasLeftIt() throws Exception {
         final Path source = folder.resolve("source");
         final Digest root = TestServe.fill(source, 6, 20_000_000);
@@ -391,7 +391,7 @@ class StoreClientTest {
 
     @Test
     @SmallProfile
-    @Tag("slow")
+    @Tag("nightly")
     void shouldFreeItsPlaceWhenItLeaves() throws Exception {
         TestServe.fill(folder, 10, 100);
         try (TestServe serve = new TestServe(TestLink.Channel.UDP_62400, folder, 1)) {

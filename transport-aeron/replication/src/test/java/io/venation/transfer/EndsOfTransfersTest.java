@@ -51,7 +51,7 @@ final class EndsOfTransfersTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
-    @Tag("slow")
+    @Tag("nightly")
     void shouldCleanUpWhenTheSenderLeaves(final TestLink.Channel channel) throws Exception {
         final long seed = 91;
         final SplittableRandom random = new SplittableRandom(seed);
@@ -82,7 +82,7 @@ final class EndsOfTransfersTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
-    @Tag("slow")
+    @Tag("nightly")
     void shouldCleanUpWhenTheReceiverLeaves(final TestLink.Channel channel) throws Exception {
         final long seed = 92;
         final SplittableRandom random = new SplittableRandom(seed);
@@ -109,7 +109,7 @@ final class EndsOfTransfersTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
-    @Tag("slow")
+    @Tag("nightly")
     void shouldKeepConcurrentSendersApart(final TestLink.Channel channel) throws Exception {
         final long seed = 93;
         try (TestLink link = new TestLink(channel, folder.resolve("target"))) {

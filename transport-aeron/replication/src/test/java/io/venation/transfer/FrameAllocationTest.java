@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * the target file. The first rounds are warm-up until the compilers have finished. Code that allocates per frame never
  * has a round without allocation.
  */
-@Tag("slow")
+@Tag("nightly")
 final class FrameAllocationTest {
     private static final int FRAMES_PER_ROUND = 512;
     private static final int ROUND_LIMIT = 80;

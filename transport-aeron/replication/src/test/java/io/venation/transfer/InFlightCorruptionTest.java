@@ -229,7 +229,7 @@ final class InFlightCorruptionTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRefuseAFlippedBitInAFrame(final TestLink.Channel channel) throws Exception {
         final long seed = 41 + channel.ordinal();
         final SplittableRandom random = new SplittableRandom(seed);
@@ -273,7 +273,7 @@ final class InFlightCorruptionTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRefuseAFlippedBitInTheManifest(final TestLink.Channel channel) throws Exception {
         final long seed = 51 + channel.ordinal();
         final SplittableRandom random = new SplittableRandom(seed);
@@ -327,7 +327,7 @@ final class InFlightCorruptionTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400"})
-    @Tag("slow")
+    @Tag("nightly")
     void shouldNotBelieveAFlippedReply(final TestLink.Channel channel) throws Exception {
         final long seed = 71 + channel.ordinal();
         final SplittableRandom random = new SplittableRandom(seed);
@@ -364,7 +364,7 @@ final class InFlightCorruptionTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
-    @Tag("slow")
+    @Tag("nightly")
     void shouldPinNothingWhereABitOfAnObjectIsFlipped(final TestLink.Channel channel) throws Exception {
         final long seed = 81 + channel.ordinal();
         final SplittableRandom random = new SplittableRandom(seed);

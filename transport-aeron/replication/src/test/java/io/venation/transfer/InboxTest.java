@@ -133,7 +133,7 @@ final class InboxTest {
 
     /** Each directory needs an fsync. The receiver must serve other senders in between. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldFinishTheDirectoriesInSeveralTurns() throws Exception {
         final Path site = site("site", "many");
         for (int i = 0; i < 100; i++) {

@@ -115,7 +115,7 @@ final class ManifestRefusalTest {
 
     @ParameterizedTest
     @MethodSource("badPaths")
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRefuseAPathOfADirectory(final String path) throws Exception {
         Files.createDirectory(target.resolve("a"));
         try (Forger forger = new Forger(link)) {
@@ -126,7 +126,7 @@ final class ManifestRefusalTest {
 
     @ParameterizedTest
     @MethodSource("badPaths")
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRefuseAPathOfALink(final String path) throws Exception {
         Files.createDirectory(target.resolve("a"));
         try (Forger forger = new Forger(link)) {
@@ -137,7 +137,7 @@ final class ManifestRefusalTest {
 
     @ParameterizedTest
     @MethodSource("badPaths")
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRefuseAPathOfADirectoryEnd(final String path) throws Exception {
         if (path.isEmpty()) {
             return; // this is the root

@@ -18,13 +18,13 @@ final class ManySmallFilesTest {
     private Path folder;
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldCarryTwentyThousandFiles(@TempDir final Path disk) throws Exception {
         carry(TestLink.Channel.IPC, disk.resolve("target"));
     }
 
     @Test
-    @Tag("large")
+    @Tag("nightly")
     void shouldCarryTwentyThousandFilesOverUdp() throws Exception {
         carry(TestLink.Channel.UDP_62400, folder.resolve("target"));
     }

@@ -153,7 +153,7 @@ final class ObjectTransferTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldShareWhatAnInsertionLeavesAlone() throws Exception {
         final long seed = 203;
         final SplittableRandom random = new SplittableRandom(seed);
@@ -176,7 +176,7 @@ final class ObjectTransferTest {
 
     /** The window is full long before the receiver has its first turn. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldWaitWhereTheWindowIsFull() throws Exception {
         final long seed = 204;
         new TestTree(seed).fill(source, 60_000_000);
@@ -196,7 +196,7 @@ final class ObjectTransferTest {
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
     @SmallProfile
-    @Tag("slow")
+    @Tag("nightly")
     void shouldSendOnlyTheRestAfterAnInterruption(final TestLink.Channel channel) throws Exception {
         final long seed = 205;
         final SplittableRandom random = new SplittableRandom(seed);
@@ -246,7 +246,7 @@ final class ObjectTransferTest {
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400"})
     @SmallProfile
-    @Tag("slow")
+    @Tag("nightly")
     void shouldTakeSendersAtOnce(final TestLink.Channel channel) throws Exception {
         final long seed = 206;
         try (TestLink link = link(channel)) {

@@ -42,7 +42,7 @@ final class OfferWindowTest {
 
     /** Compares the window with queues of frames, over many times the length of the ring. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldHandOutWhatIsWantedInOrder() {
         final long seed = 231;
         final SplittableRandom random = new SplittableRandom(seed);

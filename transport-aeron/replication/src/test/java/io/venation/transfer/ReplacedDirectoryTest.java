@@ -94,7 +94,7 @@ final class ReplacedDirectoryTest {
 
     /** The link appears and disappears during the whole transfer, at any moment. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldNotReceiveThroughALinkThatComesAndGoes() throws Exception {
         for (int i = 0; i < 400; i++) {
             Files.writeString(source.resolve("directory/file" + i), "intruder");
@@ -126,7 +126,7 @@ final class ReplacedDirectoryTest {
 
     /** The replacement happens after each possible step of the sender. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldNotSendWhatIsBehindTheLink() throws Exception {
         final Path directory = source.resolve("directory");
         final Path moved = folder.resolve("moved");

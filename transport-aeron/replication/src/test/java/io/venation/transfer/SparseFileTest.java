@@ -30,7 +30,7 @@ final class SparseFileTest {
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
     @SmallProfile
-    @Tag("slow")
+    @Tag("nightly")
     void shouldKeepHolesWhereverTheyAre(final TestLink.Channel channel) throws Exception {
         final long seed = 13;
         final SplittableRandom random = new SplittableRandom(seed);
@@ -73,7 +73,7 @@ final class SparseFileTest {
         }
     }
 
-    @Tag("large")
+    @Tag("nightly")
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400"})
     void shouldCarrySixGibibytesOfMostlyNothing(

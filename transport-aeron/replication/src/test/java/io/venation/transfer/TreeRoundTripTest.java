@@ -25,7 +25,7 @@ final class TreeRoundTripTest {
     @ParameterizedTest
     @EnumSource
     @SmallProfile
-    @Tag("slow")
+    @Tag("nightly")
     void shouldCarryGeneratedTrees(final TestLink.Channel channel) throws Exception {
         try (TestLink link = new TestLink(channel, folder.resolve("target"))) {
             for (long seed = 1; seed <= 4; seed++) {
@@ -69,7 +69,7 @@ final class TreeRoundTripTest {
 
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_62400", "UDP_1440"})
-    @Tag("slow")
+    @Tag("nightly")
     void shouldCarryFilesOfMegabytesInFullTerms(final TestLink.Channel channel) throws Exception {
         final long seed = 78;
         final Path source = Files.createDirectory(folder.resolve("source"));
@@ -83,7 +83,7 @@ final class TreeRoundTripTest {
     @ParameterizedTest
     @EnumSource(names = {"IPC", "UDP_1440"})
     @SmallProfile
-    @Tag("slow")
+    @Tag("nightly")
     void shouldCarryADeepTree(final TestLink.Channel channel) throws Exception {
         final Path source = folder.resolve("source");
         Path deepest = source;

@@ -75,7 +75,7 @@ final class FrameWayTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldKeepFewFilesOfAQueueAndNoneAfterwards() throws IOException {
         try (FrameWay frames = new ChronicleQueueWay(directory)) {
             send(frames, 4 * ChronicleQueueWay.FRAMES_PER_FILE);

@@ -248,7 +248,7 @@ final class GatewayTest {
         "HEAD, my-site.localhost, /a.css",
         "GET, my-site.localhost, /other"
     })
-    @Tag("slow")
+    @Tag("nightly")
     void shouldForgetConnectionsThatTheClientHasReset(final String method, final String host, final String target)
             throws IOException {
         for (int i = 0; i < 1_000; i++) {
@@ -616,7 +616,7 @@ final class GatewayTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldNeverSendAPartAsTheWhole() throws IOException {
         assertArrayEquals(BIG, get("my-site", "/big.bin").body);
         final List<Digest> chunks = List.copyOf(REQUESTED);

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * end it.
  */
 @EnabledOnOs(OS.LINUX)
-@Tag("slow")
+@Tag("nightly")
 class TerminalTest {
     private static final String CTRL_C = "\u0003";
 

@@ -115,7 +115,7 @@ final class TryCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldBreakALedgerAsTold() throws Exception {
         final CommandRun run = Forked.withInput("""
                 put colour green
@@ -173,7 +173,7 @@ final class TryCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldWriteDuringACutAsTold() throws Exception {
         final CommandRun run = Forked.withInput("""
                 put colour green
@@ -215,7 +215,7 @@ final class TryCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldProveALieAsTold() throws Exception {
         final CommandRun run = Forked.withInput("""
                 put colour green
@@ -254,7 +254,7 @@ final class TryCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldMoveMoneyAsTold() throws Exception {
         final CommandRun run = Forked.withInput("""
                 run 1
@@ -277,7 +277,7 @@ final class TryCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldStoreFilesInANetworkAsTold(@TempDir final Path folder) throws Exception {
         final Path site = Files.createDirectory(folder.resolve("site"));
         Files.writeString(site.resolve("index.html"), "<p>Hello");

@@ -180,7 +180,7 @@ final class ClusterSiteTest {
 
     /** The message is durable, so a commit can have counted this node. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldKeepALastMessageThatEndsWithZeroesAfterACrash() throws Exception {
         final byte[] message = new byte[PAGE_LENGTH];
         message[0] = 1;
@@ -202,7 +202,7 @@ final class ClusterSiteTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldStartIfALogEndsWithPaddingAfterACrash() throws Exception {
         final Path crashed = crashAfter(new byte[1]);
         final Path file = crashed.resolve("archive/0-0.rec");

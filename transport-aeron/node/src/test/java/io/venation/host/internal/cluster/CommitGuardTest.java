@@ -37,7 +37,7 @@ final class CommitGuardTest extends ProbedMembers {
 
     /** After a restart, a forged leader commits only the first entry. The member must still accept messages that name its true last term. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldKeepTheLastTermAfterItHasAppliedAnEarlierOne() throws Exception {
         launchMembers();
         final int index = leader();

@@ -63,7 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
  * between them.
  */
 @Timeout(120)
-@Tag("slow")
+@Tag("nightly")
 final class EncryptedClusterTest {
     private static final int NODE_COUNT = 3;
     private static final int PORT_COUNT = 5;

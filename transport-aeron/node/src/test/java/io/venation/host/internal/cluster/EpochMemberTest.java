@@ -58,7 +58,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Disturbs the only member of a cluster, and reads its log. */
-@Tag("slow")
+@Tag("nightly")
 final class EpochMemberTest extends LedgerNodes {
     private static final String IPC = "aeron:ipc?term-length=64k";
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs three members whose paths drop long datagrams, as a tunnel without fragments does. */
-@Tag("slow")
+@Tag("nightly")
 final class NarrowPathTest extends LedgerNodes {
     /** A packet of 1,280 bytes without the headers of IPv6 and UDP. */
     private static final int DATAGRAM_LIMIT = 1_280 - 40 - 8;

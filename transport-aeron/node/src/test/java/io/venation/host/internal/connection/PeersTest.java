@@ -235,7 +235,7 @@ class PeersTest {
 
     /** A hostile member can invent nodes, and make this one connect to all of them. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldLimitItsConnections() throws IOException {
         final List<TrustedNode> invented = LongStream.range(0, 500)
                 .mapToObj(i -> TrustedNode.unnamed(NodeId.of(new Digest(i, i, i, i)), List.of(), ""))

@@ -271,7 +271,7 @@ final class GuestTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldWorkAgainIfTheSavedProofIsUseless() throws Exception {
         final VenationNode first = launchPublic();
         visit(first);
@@ -320,7 +320,7 @@ final class GuestTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldEndItsVisitsAsAMember() throws Exception {
         launchGuest(launchPublic()).close();
         directory("guest").keys().rotate();

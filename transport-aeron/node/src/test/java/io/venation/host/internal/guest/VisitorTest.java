@@ -92,7 +92,7 @@ final class VisitorTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldWorkOnceWithAFullDiskAndInvalidAnswers() throws Exception {
         final KeyDirectory hostile = new KeyDirectory(folder.resolve("hostile"), new char[0]);
         final Path path = folder.resolve("guest");

@@ -64,7 +64,7 @@ final class LedgerDiagnosisTest extends LedgerNodes {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldAdviseARecoveryOnlyAfterTheLossOfTheMajority() throws Exception {
         final int port = FreePort.find(PORT_COUNT);
         final VenationNode member = launch("a", port, null);

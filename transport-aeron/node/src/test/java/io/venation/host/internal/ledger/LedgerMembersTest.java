@@ -63,7 +63,7 @@ final class LedgerMembersTest extends LedgerNodes {
 
     /** Otherwise the log would grow for ever, and a restart would apply all of it. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldBeginAnEpochWhenTheLogIsLong() throws Exception {
         final VenationNode node = launch("a", FreePort.find(PORT_COUNT), null);
         final Outcome outcome = put(node, "blue", true);
@@ -112,7 +112,7 @@ final class LedgerMembersTest extends LedgerNodes {
 
     /** For example, another version of the application runs there, or the memory of the machine is damaged. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldStopAMemberWithAnotherState() throws Exception {
         final VenationNode first = launch("a", FreePort.find(PORT_COUNT), null);
         final Invitation invitation = first.invite(DAY_MS);
@@ -153,7 +153,7 @@ final class LedgerMembersTest extends LedgerNodes {
 
     /** Without zones, the members would choose the spare node with the lowest id. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldChooseMembersInDifferentZones() throws Exception {
         choosesMembers = true;
         final VenationNode first = launchInZone("a", "east");

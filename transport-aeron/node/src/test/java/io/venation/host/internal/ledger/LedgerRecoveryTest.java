@@ -70,7 +70,7 @@ final class LedgerRecoveryTest extends LedgerNodes {
 
     /** The only member has lost its disk, but another node has copied the state. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldContinueFromTheCopyOfAnotherNode() throws Exception {
         final int port = FreePort.find(PORT_COUNT);
         final VenationNode member = launch("a", port, null);

@@ -71,7 +71,7 @@ final class PeerFramesTest {
 
     /** Each request to a silent node takes seconds, and the state can need many requests. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldAskASilentNodeLast() {
         isFirstSilent = true;
         fetch();
@@ -98,7 +98,7 @@ final class PeerFramesTest {
 
     /** Each of its answers comes in time. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldAskTheNextNodeIfTheAnswersDribble() {
         final List<Digest> wanted = IntStream.range(0, PeerFrames.REQUEST_LIMIT)
                 .mapToObj(i -> i == 0 ? digest : new Digest(i, 1, 0, 0))

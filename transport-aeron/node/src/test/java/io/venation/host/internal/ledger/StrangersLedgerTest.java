@@ -129,7 +129,7 @@ final class StrangersLedgerTest {
 
     /** So the records of certificates have a limited length. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldBeginAnEpochAfterManyRounds() throws Exception {
         launchFour(false);
         final Epoch first = nodes.getFirst().ledger().epoch();
@@ -146,7 +146,7 @@ final class StrangersLedgerTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRefuseAStore() throws Exception {
         final VenationNode strangers = launch("a", FreePort.find(PORT_COUNT), null);
         final NodeContext withStore = context(

@@ -88,7 +88,7 @@ final class HostileRequestsTest {
 
     /** The own key of a node may make all requests. The test does not carry them out. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldDecodeOrRefuseEachRequest() throws IOException {
         final List<TrustedNode> senders = List.of(
                 TrustedNode.unnamed(node.id(), List.of(), ""),
@@ -109,7 +109,7 @@ final class HostileRequestsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRefuseEachChangedProof() throws Exception {
         final byte[] data = {1, 2, 3};
         final Certificate certificate = node.broadcast(data, 10_000).get().certificate();

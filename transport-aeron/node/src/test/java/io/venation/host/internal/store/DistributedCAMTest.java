@@ -156,7 +156,7 @@ final class DistributedCAMTest {
 
     /** The relay ends as a killed node does. A client that only waits for a new connection fails a minute later, with another message. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldFailAtOnceIfTheConnectionIsLost() throws Exception {
         final int port = FreePort.find();
         final Relay relay = new Relay(port, HostAddresses.parse(node.address()).getPort());
@@ -237,7 +237,7 @@ final class DistributedCAMTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldBeginAnUploadAgainAfterARefusal() {
         final boolean[] hasRefused = {false};
         try (DistributedCAM cam = refusing(command -> {
@@ -253,7 +253,7 @@ final class DistributedCAMTest {
 
     /** The first frames are missing. The others are in the network. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldContinueAfterAFailedPut() throws Exception {
         contents = HolderNodes.file(2 * StoreAccess.PUT_LIMIT * LatticeFrame.LENGTH);
         final LosingPut losing = new LosingPut();
@@ -276,7 +276,7 @@ final class DistributedCAMTest {
 
     /** A caller that does not call force learns it from the next put. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldReportAFailedPutOnce() {
         final LosingPut losing = new LosingPut();
         try (DistributedCAM cam = NodeParts.cam(losing)) {
@@ -289,7 +289,7 @@ final class DistributedCAMTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldPublishMoreFramesThanItRemembers() throws Exception {
         contents = HolderNodes.file(200 * LatticeFrame.LENGTH);
         try (DistributedCAM cam = NodeParts.cam(new NetworkStoreClient(access, false, 100))) {
@@ -302,7 +302,7 @@ final class DistributedCAMTest {
 
     /** The node must continue to read from the connection. With the same key, the other node answers there. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldAnswerWhileAnotherNodeDoesNot() throws Exception {
         final Digest root = HolderNodes.put(node, contents);
         final Path directory = folder.resolve("silent");
@@ -332,7 +332,7 @@ final class DistributedCAMTest {
 
     /** Otherwise each frame would take a round trip. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRequestTheNextFramesOfAFileInAdvance() throws IOException {
         contents = HolderNodes.file(HolderNodes.LONG_LENGTH);
         final Digest root = HolderNodes.put(node, contents);
@@ -357,7 +357,7 @@ final class DistributedCAMTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldStayAheadOfAReaderAtTheEndOfEachNode() throws IOException {
         contents = HolderNodes.file(HolderNodes.LONG_LENGTH);
         final Digest root = HolderNodes.put(node, contents);
@@ -449,7 +449,7 @@ final class DistributedCAMTest {
 
     /** Another process creates a snapshot with the same name before the signature arrives. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldNotReplaceASnapshotWithoutARequest() {
         final Digest root = HolderNodes.put(node, contents);
         try (DistributedCAM cam = after(() -> createSnapshot("site", root))) {
@@ -480,7 +480,7 @@ final class DistributedCAMTest {
 
     /** Every user who can write can pin such a root. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldIgnoreALabelWithoutAName() {
         final Digest root = HolderNodes.put(node, contents);
         try (DistributedCAM cam = node.cam()) {
@@ -499,7 +499,7 @@ final class DistributedCAMTest {
 
     /** The walk does not read the frames without references. No holder is lost, so the ledger reports no loss. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldFreeNothingIfAChunkIsMissing() throws IOException {
         contents = HolderNodes.file(2 * StoreAccess.PUT_LIMIT * LatticeFrame.LENGTH);
         final Digest[] skipped = {null};
@@ -523,7 +523,7 @@ final class DistributedCAMTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldEndTheUploadOfALostConnection() throws Exception {
         final RemoteStore connection = new RemoteStore(node.address(), null, access.keys());
         final DistributedCAM lost = NodeParts.cam(connection);
@@ -543,7 +543,7 @@ final class DistributedCAMTest {
 
     /** The frame can be the root of an object that only a later version knows. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldFreeNothingIfARootIsOfAnUnknownKind() {
         try (DistributedCAM cam = node.cam()) {
             OffHeap.putU64(frame, 12_288);
@@ -558,7 +558,7 @@ final class DistributedCAMTest {
 
     /** Holders sign for frames, and others believe them. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRefuseALedgerWhoseMembersDoNotTrustEachOther() throws IOException {
         final KeyDirectory keys = new KeyDirectory(NodeDirectory.keysIn(folder), new char[0]);
         keys.trustMembers(() -> List.of(TrustedNode.unnamed(node.id(), List.of(), "")));
@@ -575,7 +575,7 @@ final class DistributedCAMTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldDisconnectAWriterThatReadsNoAnswers() {
         final List<Digest> frames = List.of(new Digest(1, 2, 3, 4));
         final byte[] digests = DigestCodec.encode(frames);

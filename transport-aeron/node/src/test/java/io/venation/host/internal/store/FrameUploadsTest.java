@@ -92,7 +92,7 @@ final class FrameUploadsTest {
 
     /** A holder whose writes fail requests a frame again and again. That is no progress. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldEndAPutAlthoughAHolderKeepsRequestingItsFrame() throws Exception {
         final World world = new World(1, Set.of(), null);
         final Digest id = world.newId();

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lets real nodes lose frames, their shard map, or other holders. */
-@Tag("slow")
+@Tag("nightly")
 final class HolderLossTest extends HolderNodes {
     @Test
     void shouldRestoreDamagedFramesFromAnotherNode() throws Exception {

@@ -87,7 +87,7 @@ final class KeptFramesTest {
 
     /** A step visits 64 slots, also free ones. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldScrubWithinAWeekAfterASweep() {
         final int stepCount = 180; // fewer steps would have the longest pause
         final List<Digest> all = new ArrayList<>();
@@ -269,7 +269,7 @@ final class KeptFramesTest {
 
     /** Without the record, the node would confirm after a restart that a new holder has all its frames. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRecordADamagedFrameAfterAFailedWrite() throws IOException {
         final NodeFiles directory = new NodeFiles(folder, new KeyDirectory(folder, new char[0]));
         final CompletableFuture<String> problem = new CompletableFuture<>();

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Test;
 /** Lets real nodes store frames. */
 final class NetworkStoreTest extends HolderNodes {
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldReadAFileThatAnotherNodeHasStored() throws Exception {
         contents = file(LONG_LENGTH);
         final VenationNode first = launch(1, null);
@@ -97,7 +97,7 @@ final class NetworkStoreTest extends HolderNodes {
 
     /** The overlay forgets a node after a week. The node that has invited it would accept it again. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldExcludeANodeThatTheOverlayDoesNotKnow() throws Exception {
         final VenationNode first = launch(1, null);
         final NodeId forgotten = directory(2).keys().key().id();
@@ -115,7 +115,7 @@ final class NetworkStoreTest extends HolderNodes {
 
     /** The copies for another holder do not count. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldCountTheFramesThatUsersRead() throws Exception {
         final VenationNode first = launch(1, null);
         final Digest root = put(first, contents);
@@ -160,7 +160,7 @@ final class NetworkStoreTest extends HolderNodes {
 
     /** A changed tree shares most frames with the old one, which a sweep can free before the pin. So the upload must offer them too. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldOfferAllFramesOfAChangedTree() throws Exception {
         final VenationNode node = launch(1, null);
         try (DistributedCAM cam = node.cam()) {
@@ -225,7 +225,7 @@ final class NetworkStoreTest extends HolderNodes {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldKeepAsManyCopiesAsTheOperatorWants() throws Exception {
         final VenationNode first = launch(context(1, null).copies(1));
         final Digest root = put(first, contents);
@@ -291,7 +291,7 @@ final class NetworkStoreTest extends HolderNodes {
 
     /** Requests with a wrong number once occupied all places for puts. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldStoreAFileAfterWrongRequests() throws Exception {
         final VenationNode node = launch(1, null);
         try (RemoteStore user = new RemoteStore(node.address(), null, keys(node))) {
@@ -326,7 +326,7 @@ final class NetworkStoreTest extends HolderNodes {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRecordTheLastSweepBesideItsFrames() throws Exception {
         try (VenationNode node = launch(1, null);
                 DistributedCAM cam = node.cam()) {

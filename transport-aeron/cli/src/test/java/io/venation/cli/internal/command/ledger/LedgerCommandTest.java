@@ -350,7 +350,7 @@ final class LedgerCommandTest {
 
     /** Without {@code --members manual}, the founder looks for better members once a second. It would choose all three nodes during the reads. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldKeepItsMembersIfTheUserChoosesThem() throws Exception {
         final Threaded founder = start("a", "--members", "manual");
         final VenationNode second = launch("b", address(), true);
@@ -402,7 +402,7 @@ final class LedgerCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldReadThePasswordOnce() throws Exception {
         launch("a", address(), true);
         new KeyDirectory(NodeDirectory.keysIn(path("a")), new char[0]).changePassword("open sesame".toCharArray());

@@ -322,7 +322,7 @@ final class NamedLedgerCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldReportWhyATransactionWaits() throws Exception {
         final VenationNode node = launch("a");
         node.createLedger("paris", List.of(node.id()), Epoch.Trust.MEMBERS);

@@ -100,7 +100,7 @@ final class PrivateDataTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldCreatePrivateFilesInTheDirectoryOfAnotherUser() throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")));
         shell("mkdir -m 777 \"$DIR\"; chown 1234 \"$DIR\"");

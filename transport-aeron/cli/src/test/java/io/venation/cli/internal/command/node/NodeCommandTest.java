@@ -133,7 +133,7 @@ final class NodeCommandTest {
 
     /** A pipe holds 64 KiB. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldContinueIfNothingReadsItsOutput() throws Exception {
         final List<String> command =
                 new ArrayList<>(Forked.java("-XX:TieredStopAtLevel=1", VenationMain.class.getName()));
@@ -176,7 +176,7 @@ final class NodeCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRefuseWrongStarts() throws Exception {
         assertFails("no node has run here. Start one: venation node start", node("invite", "a"));
         assertFails("no node has run here. Start one: venation node start", node("status", "a"));
@@ -277,7 +277,7 @@ final class NodeCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldJoinAgainWithANewKey() throws Exception {
         startBoth();
         b.interrupt();

@@ -88,7 +88,7 @@ final class NetworkStoreCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldReplaceASnapshotWithAnIncompleteOne() throws Exception {
         final Path source = Files.createDirectory(folder.resolve("source"));
         Files.writeString(source.resolve("a.txt"), "old");
@@ -253,7 +253,7 @@ final class NetworkStoreCommandTest {
 
     /** No other node has the frame. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldNameAFileWithoutAnUndamagedCopy() throws Exception {
         final Path source = Files.createDirectories(folder.resolve("source"));
         Files.writeString(source.resolve("whole"), "text");

@@ -291,7 +291,7 @@ class SnapshotCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldReadBesideAWriterInAnotherProcess() throws Exception {
         final String address = create("first", tree.toString());
         final Path copy = work.resolve("copy");
@@ -323,7 +323,7 @@ class SnapshotCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldFollowAWriterInAnotherProcess() throws Exception {
         final String first = create("first", tree.toString());
         final Path other = work.resolve("other");

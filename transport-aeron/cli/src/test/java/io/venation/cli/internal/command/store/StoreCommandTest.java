@@ -182,7 +182,7 @@ class StoreCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldReportAFileThatIsTruncatedWhileItIsRead() throws IOException {
         final String root = put(tree.resolve("sub dir/large"));
         final ByteArrayOutputStream err = new ByteArrayOutputStream();

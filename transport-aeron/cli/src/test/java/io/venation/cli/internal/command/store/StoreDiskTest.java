@@ -100,7 +100,7 @@ public class StoreDiskTest {
     // ---- a full disk
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldWorkOnADiskWithoutAFreeByte() throws Exception {
         final Path disk = Files.createDirectory(work.resolve("disk"));
         assumeTrue(SmallDisk.mount(disk, "size=40m"), "skipped: this user cannot mount a small disk");

@@ -147,7 +147,7 @@ final class StoreServeProcessTest {
 
     /** Replies and frames arrive at one port. The second peer of the command uses it too. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldReceiveAtTheChosenPort() throws Exception {
         fill(MEDIUM);
         final String other = FreePort.findAddress();
@@ -177,7 +177,7 @@ final class StoreServeProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldGoOnAfterAReplicaWasKilled() throws Exception {
         fill(LARGE);
         final Path target = folder.resolve("target");
@@ -196,7 +196,7 @@ final class StoreServeProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldGoOnAfterTheStoreWasKilled() throws Exception {
         fill(LARGE);
         Path target;
@@ -224,7 +224,7 @@ final class StoreServeProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldStartAfterAWriterWasKilled() throws Exception {
         final Path small = folder.resolve("small");
         try (Forked put = Forked.start(List.of(), Map.of(), "store", "put", "--store", small.toString(), "-")) {
@@ -259,7 +259,7 @@ final class StoreServeProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldFollowAServedStoreThatEndsAndStartsAgain() throws Exception {
         fill(LARGE);
         final Path target = folder.resolve("target");
@@ -323,7 +323,7 @@ final class StoreServeProcessTest {
 
     /** The file of host names is a pipe for one lookup. So the test knows that this lookup has failed. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldFollowAfterAFailedLookupOfTheHost() throws Exception {
         fill(MEDIUM);
         final String names = "127.0.0.1 localhost source.example\n";
@@ -365,7 +365,7 @@ final class StoreServeProcessTest {
 
     /** With --mirror, the target would otherwise lose all roots that the other store lacks. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldNotFollowAnotherStoreAfterALostConnection() throws Exception {
         fill(MEDIUM);
         final Path target = folder.resolve("target");
@@ -418,7 +418,7 @@ final class StoreServeProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldAskAnotherWhereOneIsDamagedAndRepairIt() throws Exception {
         fill(MEDIUM);
         final Path good = folder.resolve("good");
@@ -464,7 +464,7 @@ final class StoreServeProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldEndARepairThatIsInterrupted() throws Exception {
         fill(LARGE);
         final Path copy = folder.resolve("copy");
@@ -495,7 +495,7 @@ final class StoreServeProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldTellADirectoryFromAPeer() throws Exception {
         fill(MEDIUM);
         final CommandRun none = sync(folder.resolve("target"), root);
@@ -526,7 +526,7 @@ final class StoreServeProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldStillWantItsSnapshotAfterALostConnection() throws Exception {
         fill(MEDIUM);
         final Path target = folder.resolve("target");

@@ -121,7 +121,7 @@ final class CopyOptionsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldNeedAnOptionOfAReceiverWithoutKeys() throws Exception {
         final String address = FreePort.findAddress();
         try (Threaded _ = Threaded.start(
@@ -143,7 +143,7 @@ final class CopyOptionsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldNeedAPermissionOfAReceiverWithKeys() throws Exception {
         final String address = FreePort.findAddress();
         final TestNode receiver = new TestNode(folder.resolve("receiver"));

@@ -99,7 +99,7 @@ final class KeyedTransferTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldTellOnlyTheReceiverWhichPermissionIsMissing() throws Exception {
         final TestNode reader = node("reader");
         reader.trust("site-b", receiver);
@@ -112,7 +112,7 @@ final class KeyedTransferTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRequireThePermissionToWriteToAStore() throws Exception {
         final TestNode keeper = node("keeper");
         final TestNode writer = node("writer");
@@ -146,7 +146,7 @@ final class KeyedTransferTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldNameTheRemedyIfOneEndIsOpen() throws Exception {
         assertRefused(CommandRun.of("send", file.toString(), "--to", ADDRESS), "--keys");
         final String open = FreePort.findAddress();
@@ -159,7 +159,7 @@ final class KeyedTransferTest {
 
     /** Binds all addresses, which are not loopback, but uses only loopback. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRequireKeysOutsideLoopback() throws Exception {
         final int port = FreePort.find();
         final TestNode keys = node("config/venation/keys");
@@ -178,7 +178,7 @@ final class KeyedTransferTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldEndTheSessionsOfARemovedNode() throws Exception {
         final TestNode removed = node("removed");
         removed.trust("site-b", receiver);
@@ -260,7 +260,7 @@ final class KeyedTransferTest {
 
     /** The name service could give the address of a stranger for the next connection. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldUseKeysIfANameResolvesToLoopback() throws Exception {
         final Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.1 localhost site.example\n");
         final Map<String, String> environment = Map.of(

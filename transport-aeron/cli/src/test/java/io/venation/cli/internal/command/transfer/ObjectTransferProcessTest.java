@@ -159,7 +159,7 @@ final class ObjectTransferProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldCloseANewStoreThatReceivedNothing() throws Exception {
         try (Forked receive = receive(FreePort.find(), "--store", store.toString())) {
             receive.signal("INT");
@@ -237,7 +237,7 @@ final class ObjectTransferProcessTest {
 
     /** Frames that a killed receiver has stored are not sent to the next receiver. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldGoOnWhereAReceiverWasKilled() throws Exception {
         final long length = 300_000_000;
         new TestTree(245).fill(source, length);

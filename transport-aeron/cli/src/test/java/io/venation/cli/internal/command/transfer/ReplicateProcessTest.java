@@ -53,7 +53,7 @@ final class ReplicateProcessTest {
 
     @ParameterizedTest
     @CsvSource({"ipc,C", "udp,C", "ipc,C.UTF-8", "udp,POSIX"})
-    @Tag("slow")
+    @Tag("nightly")
     void shouldCarryNamesInEveryLocale(final String transport, final String locale) throws Exception {
         final long seed = 31;
         new TestTree(seed).grow(source);
@@ -72,7 +72,7 @@ final class ReplicateProcessTest {
 
     /** The second copy replaces read-only directories and files. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldCarryATreeTwiceWithoutPrivilege() throws Exception {
         final long seed = 32;
         new TestTree(seed).grow(source);
@@ -248,7 +248,7 @@ final class ReplicateProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRemoveWhatAKilledProcessHasLeft() throws Exception {
         Files.createDirectory(source);
         try (java.io.RandomAccessFile file =
@@ -288,7 +288,7 @@ final class ReplicateProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldNameWhatCannotBeRead() throws Exception {
         Files.createDirectory(source);
         Files.writeString(source.resolve("readable"), "x");
@@ -312,7 +312,7 @@ final class ReplicateProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldNameATargetThatCannotBeWritten() throws Exception {
         Files.createDirectory(source);
         Files.writeString(source.resolve("file"), "x");
@@ -340,7 +340,7 @@ final class ReplicateProcessTest {
 
     /** The JDK opens a file to set its time. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRestoreAFileThatItsOwnerCannotRead() throws Exception {
         Assumptions.assumeTrue(IS_ROOT, "only root can store such a file");
         Files.setAttribute(Files.writeString(Files.createDirectory(source).resolve("shadow"), "x"), "unix:mode", 0);
@@ -357,7 +357,7 @@ final class ReplicateProcessTest {
 
     /** The command could write the file, but not make its name durable. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRefuseATargetThatCannotBeRead() throws Exception {
         Files.writeString(source, "x");
         Files.createDirectory(target);
@@ -370,7 +370,7 @@ final class ReplicateProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldLeaveNothingWhereAFileBecomesTooLarge() throws Exception {
         Files.createDirectory(source);
         new TestTree(35).fill(source.resolve("large"), 120_000_000);
@@ -387,7 +387,7 @@ final class ReplicateProcessTest {
 
     /** Uses a real full disk if the test may mount one. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldLeaveNothingWhereTheDiskIsFull() throws Exception {
         final Path disk = Files.createDirectory(folder.resolve("disk"));
         if (!IS_ROOT || !mount(disk)) {

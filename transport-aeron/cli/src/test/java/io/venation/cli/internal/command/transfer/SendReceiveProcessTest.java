@@ -78,7 +78,7 @@ final class SendReceiveProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldReceiveManyShortTransfersInLittleMemory() throws Exception {
         Files.writeString(source, "short");
         final int port = FreePort.find();
@@ -134,7 +134,7 @@ final class SendReceiveProcessTest {
      * files of the killed one.
      */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRemoveWhatAKilledReceiverHasLeft() throws Exception {
         final int port = FreePort.find();
         final int otherPort = FreePort.find();
@@ -179,7 +179,7 @@ final class SendReceiveProcessTest {
 
     /** The sender notices the death soon. If it is mistaken on a slow machine, it only continues once more. */
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldContinueAfterTheReceiverWasKilled() throws Exception {
         final int count = 50;
         Files.createDirectory(source);
@@ -225,7 +225,7 @@ final class SendReceiveProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRemoveEverythingWhenReceiveIsInterrupted() throws Exception {
         final int port = FreePort.find();
         Files.createDirectory(source);
@@ -256,7 +256,7 @@ final class SendReceiveProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldRemoveEverythingWhenSendIsInterrupted() throws Exception {
         final int port = FreePort.find();
         Files.createDirectory(source);
@@ -277,7 +277,7 @@ final class SendReceiveProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldSayThatNobodyListens() throws Exception {
         Files.createDirectory(source);
         final long startNs = System.nanoTime();
@@ -306,7 +306,7 @@ final class SendReceiveProcessTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("nightly")
     void shouldWarnWhereTheLinkLeavesLoopback() throws Exception {
         final int port = FreePort.find();
         try (Forked receive = receive(port, "0.0.0.0", "--open")) {
