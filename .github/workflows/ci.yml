@@ -4,19 +4,27 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
   workflow_dispatch:
+    inputs:
+      nightly:
+        description: Run the nightly tests
+        type: boolean
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   run:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
+    env:
+      NIGHTLY: ${{ github.event_name == 'schedule' || inputs.nightly }}
     container:
       # .ci/run installs packages of Debian 12.
       image: debian:12
@@ -39,12 +47,18 @@ jobs:
           distribution: temurin
           java-version: 25
           overwrite-settings: false
-      - name: Run all checks
+      - name: Check the change
+        if: env.NIGHTLY != 'true'
         # Maven uses the home of the user, and .ci/examples looks for its repository in HOME.
         run: HOME=/root .ci/run
+      - name: Run the nightly tests
+        if: env.NIGHTLY == 'true'
+        run: HOME=/root .ci/long nightly || { tail -n 200 target/long/nightly; exit 1; }
       - name: Keep the test reports
         if: failure()
         uses: actions/upload-artifact@v4
         with:
           name: test-reports
-          path: "**/target/surefire-reports"
+          path: |
+            **/target/surefire-reports
+            target/long
