@@ -153,7 +153,12 @@ final class TailRecovery {
     /** Returns whether frames after a known position must continue its chain head, because an earlier receipt can be damaged. */
     private boolean followsDamage(final JournalReader reader, final JournalControl.Position known, final long next)
             throws IOException {
-        final long first = control.header().segmentOf(next - 1);
+        long first = control.header().segmentOf(next - 1);
+        while (first > control.header().firstSequence()
+                && reader.hasSegment(first)
+                && reader.segmentHeader(first) == null) {
+            first -= control.header().segmentFrames(); // the reader computes the head from the last intact header on
+        }
         final JournalControl.Position written = control.writtenPosition();
         return known.sequence() <= next
                 && known.sequence() > first

@@ -135,6 +135,32 @@ final class JournalRepairTest {
         }
     }
 
+    /** Without the last header, the chain head comes from the receipts of earlier segments. A wrong one would refuse each repair. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldNotContinueTheChainFromADamagedReceiptBeforeDamagedHeaders(final int headerCount) throws Exception {
+        final FrameJournal killed = frames.open(damaged, false);
+        frames.append(killed, 1);
+        killed.force(); // only the control file has this position
+        final byte[] durable = Files.readAllBytes(segment(SEGMENT_COUNT));
+        final Digest head = killed.chainHead();
+        frames.append(killed, 1);
+        killed.abandon();
+        Files.write(segment(SEGMENT_COUNT), durable);
+        for (int i = 0; i < headerCount; i++) {
+            damage(SEGMENT_COUNT - i, 64);
+        }
+        damage(SEGMENT_COUNT - headerCount, location(3).digestOffset());
+        try (FrameJournal journal = frames.open(damaged, false)) {
+            assertEquals(head, journal.chainHead());
+        }
+        try (FrameJournal journal = frames.open(intact, false)) {
+            frames.append(journal, 1);
+        }
+        repair((SEGMENT_COUNT - headerCount) * (long) NumberedFrames.SEGMENT_FRAMES + 3);
+        assertRepaired();
+    }
+
     /** The header of the missing segment contains the chain head after the damaged receipt. */
     @Test
     void shouldRepairTheSegmentBeforeAMissingOneFirst() throws Exception {
