@@ -403,9 +403,11 @@ public final class JournalControl implements AutoCloseable {
      * @return {@link StreamContent#BYTES} unless a writer has {@linkplain FrameJournal#declare declared} messages.
      */
     public StreamContent content() {
-        return (isSet(MESSAGES_OFFSET) || (stamp() == 0 && state().hasMessages))
-                ? StreamContent.MESSAGES
-                : StreamContent.BYTES;
+        return keeper.hasMessages() ? StreamContent.MESSAGES : StreamContent.BYTES;
+    }
+
+    boolean hintsMessages() {
+        return isSet(MESSAGES_OFFSET);
     }
 
     void content(final StreamContent content) {

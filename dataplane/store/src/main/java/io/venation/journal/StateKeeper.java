@@ -26,6 +26,9 @@ final class StateKeeper {
     private final JournalControl control;
     private volatile Loaded loaded;
 
+    /** Whether the files were read after the first frame, which has made the content final. */
+    private volatile boolean knowsContent;
+
     StateKeeper(final Path directory, final JournalControl control) {
         this.directory = directory;
         this.control = control;
@@ -39,18 +42,42 @@ final class StateKeeper {
                 && last.role == control.roleHint()) {
             return last.state;
         }
+        return tryReload();
+    }
+
+    private SiteState tryReload() {
         try {
             return reload();
         } catch (final IOException _) { // the next update or check reports it
-            return last.state;
+            return loaded.state;
         }
+    }
+
+    /** Returns whether the frames contain messages. An older control file can hide their declaration, and its stamp too. */
+    boolean hasMessages() {
+        if (control.hintsMessages()) {
+            return true;
+        }
+        return needsContent(knowsContent || !hasFrames() ? current() : tryReload())
+                || control.hintsMessages(); // another process can have restored the hint and the stamp meanwhile
+    }
+
+    private boolean hasFrames() {
+        return Math.max(control.written(), control.durable()) > control.header().firstSequence();
+    }
+
+    /** With a current stamp the hint counts, because an earlier release sets only the hint. */
+    private boolean needsContent(final SiteState state) {
+        return state.hasMessages && control.stamp() != state.commit;
     }
 
     synchronized SiteState reload() throws IOException {
         final long stamp = control.stamp();
         final long changes = control.takeOverChanges();
         final long role = control.roleHint();
+        final boolean hasFrames = hasFrames();
         loaded = new Loaded(load(stamp, role), stamp, changes, role);
+        knowsContent = hasFrames;
         return loaded.state;
     }
 
@@ -131,8 +158,8 @@ final class StateKeeper {
         final SiteState state = load(control.stamp(), control.roleHint());
         final byte[] before = Fields.encode(state::write);
         state.first = control.votedFirst(state.first);
-        if (control.stamp() == 0 && state.hasMessages) {
-            control.content(StreamContent.MESSAGES); // the page was lost
+        if (needsContent(state)) {
+            control.content(StreamContent.MESSAGES); // before the stamp vouches for it
         }
         change.accept(state);
         if (!state.isSettled || !Arrays.equals(before, Fields.encode(state::write))) {

@@ -16,6 +16,7 @@ import io.venation.store.StoreFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -156,6 +157,30 @@ final class MessageJournalTest {
             final long used = Files.getFileStore(directory).getTotalSpace()
                     - Files.getFileStore(directory).getUnallocatedSpace();
             assertTrue(used <= (long) count * (length + limit), used + " bytes");
+        }
+    }
+
+    /** A source passes the content on to its sinks, which keep it for ever. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "true, true"})
+    void shouldKeepTheContentIfAnOlderControlFileReturns(final boolean hasSeenDeclaration, final boolean checksHints)
+            throws IOException {
+        final Path file = folder.resolve(JournalControl.NAME);
+        try (FrameJournal journal = create(SegmentFormat.PACKED_BYTES);
+                JournalControl source = JournalControl.open(folder)) {
+            final byte[] older = Files.readAllBytes(file);
+            journal.declare(StreamContent.MESSAGES);
+            frames.append(journal, 1);
+            if (hasSeenDeclaration) {
+                source.reloadState();
+            }
+            Files.write(file, older, StandardOpenOption.WRITE);
+            frames.append(journal, 1);
+            if (checksHints) {
+                source.checkHints();
+            }
+            assertTrue(source.isContentDecided());
+            assertEquals(StreamContent.MESSAGES, source.content());
         }
     }
 }

@@ -56,8 +56,23 @@ final class LinkSimulationTest {
     @ParameterizedTest
     @ValueSource(
             longs = {
-                3_037, 4_610, 6_755, 6_954, 7_183, 7_900, 8_398, 9_520, 11_269, 11_272, 11_879, 13_439, 16_635, 19_464,
-                19_519
+                3_037,
+                4_610,
+                6_755,
+                6_954,
+                7_183,
+                7_900,
+                8_398,
+                9_520,
+                11_269,
+                11_272,
+                11_879,
+                13_439,
+                16_635,
+                19_464,
+                19_519,
+                5_774_864_811_150_127_269L,
+                2_570_700_168_942_747_586L
             })
     void shouldKeepGuaranteesInRareRuns(final long seed) {
         assertNull(run(seed).failure());
