@@ -278,7 +278,7 @@ final class BoundariesTest {
 
     @Test
     void shouldKeepEachCycleOfClassesInsideOnePart() throws Exception {
-        final Pattern part = Pattern.compile("io/venation/(aeron|file)/([a-z]+/)*[A-Z]\\w*");
+        final Pattern part = Pattern.compile("io/venation/(aeron|file|journal)/([a-z]+/)*[A-Z]\\w*");
         final Map<String, Set<String>> uses = new TreeMap<>();
         for (final Class<?> anchor : List.of(LatticeFrame.class, LatticePlane.class)) {
             for (final ClassModel model : classes(anchor)) {
@@ -295,6 +295,8 @@ final class BoundariesTest {
         }
         assertTrue(uses.get("io/venation/aeron/EmbeddedDriver")
                 .contains("io/venation/aeron/internal/driver/RunningDriver"));
+        assertTrue(uses.get("io/venation/journal/JournalControl")
+                .contains("io/venation/journal/internal/state/StateKeeper"));
         final TreeSet<String> wrong = new TreeSet<>();
         uses.forEach((user, names) -> names.stream()
                 .filter(used -> !Path.of(used).getParent().equals(Path.of(user).getParent()))

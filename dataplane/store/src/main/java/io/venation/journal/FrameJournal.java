@@ -3,13 +3,18 @@ package io.venation.journal;
 import io.venation.frame.OwnerThread;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
+import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.JournalLock;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Refusals;
 import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
+import io.venation.journal.internal.control.ControlMap;
+import io.venation.journal.internal.state.JournalHistory;
+import io.venation.journal.internal.state.StateFiles;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptChain;
 import io.venation.receipt.ReceiptLayout;
@@ -21,9 +26,7 @@ import io.venation.store.StoreLock;
 import io.venation.store.internal.SystemError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.UUID;
@@ -171,7 +174,7 @@ public final class FrameJournal implements AutoCloseable {
             for (final String name : StateFiles.NAMES) {
                 Files.deleteIfExists(directory.resolve(name));
             }
-            Files.deleteIfExists(directory.resolve(JournalControl.NAME)); // a full disk can leave a part of it
+            Files.deleteIfExists(directory.resolve(ControlMap.NAME)); // a full disk can leave a part of it
             throw e;
         }
     }
@@ -181,12 +184,12 @@ public final class FrameJournal implements AutoCloseable {
         final SiteState state = new SiteState(header, isCopy);
         state.commit = 1;
         StateFiles.write(directory, state, files); // first, because a control file alone would be that of an original
-        control = JournalControl.create(directory, header, SegmentFormat.PACKED_BYTES, files);
+        control = new JournalControl(ControlFile.create(directory, header, SegmentFormat.PACKED_BYTES, files));
         content = control.content();
         segments = new OpenSegments(directory, control, files);
         files.forceDirectory(directory);
         position(header.firstSequence(), header.chainHead());
-        control.hints(state);
+        control.hints.describe(state);
         ownEpoch = isCopy ? null : state.epoch().id();
     }
 
@@ -230,7 +233,7 @@ public final class FrameJournal implements AutoCloseable {
         final FrameJournal journal = new FrameJournal(directory, kernels, clock, files);
         try {
             journal.lockKey = StoreFiles.fileKey(directory.resolve(StoreLock.NAME));
-            journal.control = TailRecovery.openControl(directory, files);
+            journal.control = new JournalControl(TailRecovery.openControl(directory, files));
             journal.segments = new OpenSegments(directory, journal.control, files);
             journal.recover(purpose);
             journal.ownEpoch =
@@ -243,19 +246,19 @@ public final class FrameJournal implements AutoCloseable {
     }
 
     private void recover(final Purpose purpose) throws IOException {
-        final boolean isHintCurrent =
-                control.generationHint() >= JournalHistory.of(control.state()).generation();
-        control.tryUpdate(_ -> {}, files);
+        final boolean isHintCurrent = control.hints.generationHint()
+                >= JournalHistory.of(control.state()).generation();
+        control.keeper.tryUpdate(_ -> {}, files);
         if (purpose == Purpose.WRITE && !control.state().isWritable()) {
             throw Refusals.notWritable(directory, control.state());
         }
         new JournalRewind(directory, control, kernels, files).settle();
         final TailRecovery recovery = new TailRecovery(directory, control, kernels, files);
-        final JournalControl.Position known = recovery.knownEnd(isHintCurrent);
+        final ChainPosition known = recovery.knownEnd(isHintCurrent);
         final long next = recovery.findNext(known.sequence());
         content = control.content();
         if (next < known.sequence()) {
-            control.update(
+            control.keeper.update(
                     state -> {
                         state.end = known;
                         state.hasMessages = content == StreamContent.MESSAGES;
@@ -322,21 +325,17 @@ public final class FrameJournal implements AutoCloseable {
 
     /** Returns whether a process has a journal open for writing: a writer or a sink. */
     public static boolean hasWriter(final Path directory) throws IOException {
-        try {
-            return StoreLock.isHeld(directory);
-        } catch (final NoSuchFileException | AccessDeniedException _) {
-            return false;
-        }
+        return JournalLock.hasWriter(directory);
     }
 
     /** Cuts off all data after the last frame, forces the rest, and continues there. */
-    private void resume(final JournalControl.Position end) throws IOException {
+    private void resume(final ChainPosition end) throws IOException {
         final long next = end.sequence();
         final long own = control.header().segmentOf(next);
         final boolean hasOwn = next == 0 || Files.exists(SegmentFiles.path(directory, own));
         final long first = hasOwn ? own : control.header().segmentOf(next - 1); // the last segment can be full
         if (Files.exists(SegmentFiles.path(directory, first))) {
-            final Segment segment = Segment.openToWrite(directory, control, first);
+            final Segment segment = Segment.openToWrite(directory, control.file, first);
             segments.resume(segment);
             segment.truncate(next);
             // the last writer may have failed to force them
@@ -344,11 +343,11 @@ public final class FrameJournal implements AutoCloseable {
             segment.force(files);
         }
         files.forceDirectory(directory);
-        control.onFilesReplaced(); // a reader can have open a deleted file, with frames that were never durable
+        control.hints.onFilesReplaced(); // a reader can have open a deleted file, with frames that were never durable
         final boolean hasLostFrames = control.written() > next;
         position(next, end.chainHead());
         if (hasLostFrames) { // otherwise the next recovery could take their chain head for that of new frames
-            control.force(files);
+            control.hints.force(files);
         }
     }
 
@@ -449,14 +448,13 @@ public final class FrameJournal implements AutoCloseable {
             return false;
         }
         force();
-        control.update(
+        control.keeper.update(
                 state -> {
-                    if (!JournalHistory.of(state).takeOvers().contains(takeOver)) {
+                    if (!TakeOver.list(JournalHistory.of(state)).contains(takeOver)) {
                         JournalHistory.enter(
                                 state,
-                                state.lineage.with(takeOver),
+                                state.lineage.withTakeOver(takeOver.id(), takeOver.sequence(), takeOver.chainHead()),
                                 state.role().leads(),
-                                null,
                                 null);
                     }
                 },
@@ -472,7 +470,7 @@ public final class FrameJournal implements AutoCloseable {
      * @throws IOException if the disk fails.
      */
     public boolean canRewind(final TakeOver takeOver) throws IOException {
-        return !JournalHistory.of(control.reloadState()).hasFollowed(takeOver);
+        return !JournalHistory.of(control.reloadState()).hasFollowed(takeOver.id());
     }
 
     /**
@@ -540,15 +538,15 @@ public final class FrameJournal implements AutoCloseable {
             if (Files.deleteIfExists(SegmentFiles.path(directory, next()))) { // it has only a header
                 files.forceDirectory(directory);
             }
-            if (control.format() == SegmentFormat.PADDED_BYTES) { // its readers would take messages for bytes
-                JournalControl.create(directory, control.header(), SegmentFormat.PACKED_BYTES, files)
+            if (control.file.format() == SegmentFormat.PADDED_BYTES) { // its readers would take messages for bytes
+                ControlFile.create(directory, control.header(), SegmentFormat.PACKED_BYTES, files)
                         .close();
             }
-            control.tryUpdate(state -> state.hasMessages = content == StreamContent.MESSAGES, files);
-            control.content(content);
+            control.keeper.tryUpdate(state -> state.hasMessages = content == StreamContent.MESSAGES, files);
+            control.hints.content(content);
             this.content = content;
-            control.onFilesReplaced();
-            control.force(files);
+            control.hints.onFilesReplaced();
+            control.hints.force(files);
             needsRecovery = false;
         }
     }
@@ -564,7 +562,7 @@ public final class FrameJournal implements AutoCloseable {
     public void becomeCopy() {
         try {
             if (!control.isCopy()) {
-                control.update(state -> state.apply(new Role.Follow()), files);
+                control.keeper.update(state -> state.apply(new Role.Follow()), files);
             }
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
@@ -587,10 +585,11 @@ public final class FrameJournal implements AutoCloseable {
             requireUsable();
             segments.finish();
             final boolean isEmpty = next() == control.first();
-            JournalGap.write(directory, next(), control.header().at(sequence, chainHead()), control.format(), files);
+            JournalGap.write(
+                    directory, next(), control.header().at(sequence, chainHead()), control.file.format(), files);
             position(sequence, chainHead);
             if (isEmpty) {
-                control.first(sequence, files);
+                control.keeper.first(sequence, files);
             }
             beginSegment(); // its header keeps the chain head
         }
@@ -628,7 +627,7 @@ public final class FrameJournal implements AutoCloseable {
         if (isClosed) {
             return ResultCode.CLOSED;
         }
-        if (needsRecovery || segments.isLost() || control.isOvertaken()) {
+        if (needsRecovery || segments.isLost() || control.keeper.isOvertaken()) {
             return ResultCode.DISK_FAILED;
         }
         try {
@@ -656,7 +655,7 @@ public final class FrameJournal implements AutoCloseable {
         chain.head(head, 0);
         final long nowMs = clock.time();
         for (int i = 0; i < length; i++) {
-            control.timeMs(next + i, nowMs);
+            control.hints.timeMs(next + i, nowMs);
         }
         control.written(next + length, head);
         return length;
@@ -664,7 +663,7 @@ public final class FrameJournal implements AutoCloseable {
 
     private void beginSegment() throws IOException {
         requireUsable(); // otherwise the next line could cut off a segment of another journal
-        control.restore(content); // the header must not take a damaged hint
+        control.keeper.restore(content); // the header must not take a damaged hint
         segments.begin(control.header().at(chain.length(), Digest.read(head, 0)));
     }
 
@@ -691,11 +690,11 @@ public final class FrameJournal implements AutoCloseable {
     public void check() throws IOException {
         synchronized (changeLock) {
             if (!isClosed) {
-                control.restoreFile();
+                control.file.restore();
                 requireUsable();
                 StoreFiles.requireInPlace(directory.resolve(StoreLock.NAME), lockKey);
                 segments.requireInPlace();
-                control.restore(content);
+                control.keeper.restore(content);
                 control.checkHints();
             }
         }
@@ -707,12 +706,12 @@ public final class FrameJournal implements AutoCloseable {
      * @throws IOException if the disk fails.
      */
     public void checkpoint() throws IOException {
-        final JournalControl.Position end = control.durablePosition();
+        final ChainPosition end = control.hints.durable.get();
         if (end.sequence() > control.state().end.sequence()) {
             final long generation = control.generation();
             final UUID epochId = control.state().epoch().id();
             final long watermark = Watermark.of(control);
-            control.tryUpdate(
+            control.keeper.tryUpdate(
                     state -> {
                         if (end.sequence() > state.end.sequence()
                                 && JournalHistory.of(state).generation() == generation) {
@@ -817,7 +816,7 @@ public final class FrameJournal implements AutoCloseable {
         try {
             if (stopAppends() && !needsRecovery) {
                 force();
-                control.restore(content);
+                control.keeper.restore(content);
                 checkpoint();
             }
         } catch (final StoreException e) {

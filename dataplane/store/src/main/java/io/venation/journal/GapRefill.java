@@ -54,10 +54,10 @@ final class GapRefill implements AutoCloseable {
             }
         }
         journal.force();
-        control.update(
+        control.keeper.update(
                 state -> {
                     state.refillEnd = 0;
-                    state.end = control.durablePosition();
+                    state.end = control.hints.durable.get();
                 },
                 files);
         SavedTail.delete(tail);

@@ -1,13 +1,14 @@
 package io.venation.journal;
 
 import io.venation.internal.PrivateFiles;
+import io.venation.journal.internal.JournalLock;
+import io.venation.journal.internal.control.ControlMap;
+import io.venation.journal.internal.state.StateFiles;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
 import io.venation.store.StoreLock;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -45,10 +46,10 @@ public final class JournalDirectory {
         try (Stream<Path> listed = Files.list(directory)) {
             paths = listed.toList();
         }
-        final Path control = directory.resolve(JournalControl.NAME);
+        final Path control = directory.resolve(ControlMap.NAME);
         // The file can belong to another program. A journal creates its lock file before the control file.
         final boolean hasControl = paths.contains(directory.resolve(StoreLock.NAME)) && Files.isRegularFile(control);
-        if (hasControl && !JournalControl.isUnfinished(control)) {
+        if (hasControl && !ControlFile.isUnfinished(control)) {
             return true;
         }
         if (paths.stream().allMatch(path -> isOfEmptyDirectory(path) || hasControl && path.equals(control))) {
@@ -60,7 +61,7 @@ public final class JournalDirectory {
 
     /** A journal that is being created has its state before its control file. */
     private static boolean hasOnlyState(final Path directory) throws IOException {
-        return StateFiles.read(directory) != null && !FrameJournal.hasWriter(directory);
+        return StateFiles.read(directory) != null && !JournalLock.hasWriter(directory);
     }
 
     private static boolean isOfEmptyDirectory(final Path path) {
@@ -85,23 +86,6 @@ public final class JournalDirectory {
             StoreLock.createPrivate(directory);
         } catch (final FileAlreadyExistsException e) {
             throw new StoreException(Path.of(e.getFile()), "is not a directory. Choose another one for the journal");
-        }
-    }
-
-    /** Gives a new file the owner of the lock file, so that a command of root does not shut the service out. */
-    static void keepOwner(final Path file) throws IOException {
-        if (file.getFileSystem().equals(FileSystems.getDefault())) {
-            try {
-                for (final String attribute : List.of("unix:uid", "unix:gid")) {
-                    Files.setAttribute(
-                            file,
-                            attribute,
-                            Files.getAttribute(file.resolveSibling(StoreLock.NAME), attribute),
-                            LinkOption.NOFOLLOW_LINKS);
-                }
-            } catch (final FileSystemException _) {
-                // only root may do that
-            }
         }
     }
 }

@@ -1,17 +1,21 @@
 package io.venation.journal;
 
 import io.venation.hashing.FrameKernels;
+import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.state.JournalHistory;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -42,11 +46,21 @@ final class JournalEpochs {
                 new JournalRewind(directory, control, kernels, files).atEnd(own).messageNumber();
         return control.state()
                 .epoch()
-                .next(own, control.durablePosition(), number < 0 ? control.written() : number, cause);
+                .next(own, control.hints.durable.get(), number < 0 ? control.written() : number, cause);
     }
 
+    /** Returns an id that depends on the end of the journal, the time, the process and the files of this site. */
     private UUID newId(final long nowMs) throws IOException {
-        return TakeOver.at(directory, control, nowMs).id();
+        final List<?> facts = Arrays.asList(
+                control.durablePosition(),
+                nowMs,
+                ProcessHandle.current().pid(),
+                directory.toAbsolutePath(),
+                StoreFiles.fileKey(directory),
+                control.takeOverChanges(),
+                control.state().commit,
+                control.state().epoch().id());
+        return UUID.nameUUIDFromBytes(facts.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the lineage with an epoch that begins at a lost frame. */
@@ -62,7 +76,7 @@ final class JournalEpochs {
         }
         final Epoch epoch = control.state()
                 .epoch()
-                .next(newId(nowMs), new JournalControl.Position(first, head), Long.MAX_VALUE, Epoch.Cause.GAP);
+                .next(newId(nowMs), new ChainPosition(first, head), Long.MAX_VALUE, Epoch.Cause.GAP);
         return control.state().lineage.with(epoch);
     }
 
@@ -71,7 +85,7 @@ final class JournalEpochs {
         final Path path = SegmentFiles.path(directory, first);
         try (FileChannel file = StoreFiles.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             StoreFiles.write(
-                    file, control.header().at(first, SegmentHeader.NO_HEAD).page(control.format()), 0);
+                    file, control.header().at(first, SegmentHeader.NO_HEAD).page(control.file.format()), 0);
             files.force(path, file);
         }
         files.forceDirectory(directory);
@@ -82,7 +96,8 @@ final class JournalEpochs {
         final List<Epoch> kept = control.state().lineage.epochs().stream()
                 .takeWhile(epoch -> epoch.number() == 0 || epoch.sequence() < fork)
                 .toList();
-        return (kept.isEmpty() ? Lineage.of(control.header().streamId()) : new Lineage(kept)).with(takeOver);
+        return (kept.isEmpty() ? Lineage.of(control.header().streamId()) : new Lineage(kept))
+                .withTakeOver(takeOver.id(), takeOver.sequence(), takeOver.chainHead());
     }
 
     /** Takes a role in the last epoch of a lineage. Records a fork if that epoch replaces frames that the disk has lost. */
@@ -96,24 +111,25 @@ final class JournalEpochs {
                 ? new JournalRewind(directory, control, kernels, files)
                         .atEnd(lineage.last().id())
                 : null;
-        control.update(
+        control.keeper.update(
                 state -> {
                     if (!state.epoch().id().equals(lineage.last().id())) {
                         JournalHistory.enter(
                                 state,
                                 lineage,
                                 !isCopy,
-                                fork,
-                                control.durablePosition().chainHead());
+                                fork == null
+                                        ? null
+                                        : fork.entry(control.hints.durable.get().chainHead()));
                     } else if (isCopy) {
                         state.apply(new Role.Follow());
                     }
                     change.accept(state);
                 },
                 files);
-        control.restore(content);
+        control.keeper.restore(content);
         if (fork != null || !isCopy) {
-            control.force(files);
+            control.hints.force(files);
         }
     }
 

@@ -1,6 +1,9 @@
 package io.venation.journal;
 
+import io.venation.codec.journal.HistoryKind;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.state.JournalHistory;
+import io.venation.receipt.Digest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +29,17 @@ public record JournalFork(long generation, long sequence, long messageNumber, UU
      * @throws IOException if the disk fails, or the records are damaged.
      */
     public static List<JournalFork> list(final Path directory) throws IOException {
-        return JournalHistory.read(directory).forks();
+        return list(ControlFile.history(directory));
+    }
+
+    private static List<JournalFork> list(final JournalHistory history) {
+        return history.forks().stream()
+                .map(fork -> new JournalFork(fork.generation(), fork.sequence(), fork.messageNumber(), fork.id()))
+                .toList();
+    }
+
+    JournalHistory.Entry entry(final Digest chainHead) {
+        return new JournalHistory.Entry(HistoryKind.FORK, takeOverId, sequence, chainHead, generation, messageNumber);
     }
 
     /**
@@ -43,7 +56,7 @@ public record JournalFork(long generation, long sequence, long messageNumber, UU
 
     /** Does the same with the state of an open journal, for the link's own classes. */
     public static JournalFork since(final SiteState state, final long generation) {
-        return since(JournalHistory.of(state).forks(), generation);
+        return since(list(JournalHistory.of(state)), generation);
     }
 
     private static JournalFork since(final List<JournalFork> forks, final long generation) {

@@ -3,6 +3,8 @@ package io.venation.journal;
 import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
+import io.venation.journal.internal.ChainPosition;
+import io.venation.journal.internal.control.ControlMap;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptChain;
 import io.venation.receipt.ReceiptIds;
@@ -23,7 +25,7 @@ import org.agrona.CloseHelper;
  */
 public final class JournalReader implements AutoCloseable {
     /** The largest number of frames in one call of {@link #read}. */
-    public static final int BATCH_LIMIT = 16;
+    public static final int BATCH_LIMIT = MemoryRanges.LIMIT;
     /** The journal does not have the frame: {@link #nextKept} returns where it continues. */
     public static final int NOT_KEPT = -1;
 
@@ -40,7 +42,7 @@ public final class JournalReader implements AutoCloseable {
 
     /** The open segment, or null. */
     private Segment segment;
-    /** The value of {@link JournalControl#fileChanges} for which the segment and the chain are valid. */
+    /** The value of {@link ControlMap#fileChanges} for which the segment and the chain are valid. */
     private long fileChanges;
     /** Whether {@link #chain} contains the head before the frame {@code chain.length()}. */
     private boolean hasChain;
@@ -251,7 +253,7 @@ public final class JournalReader implements AutoCloseable {
         }
         closeSegment();
         try {
-            segment = Segment.openToRead(directory, control, firstSequence);
+            segment = Segment.openToRead(directory, control.file, firstSequence);
         } catch (final NoSuchFileException e) {
             return false;
         }
@@ -259,7 +261,7 @@ public final class JournalReader implements AutoCloseable {
     }
 
     private void noticeChanges() {
-        final long changes = control.fileChanges();
+        final long changes = control.hints.fileChanges();
         if (fileChanges != changes) {
             fileChanges = changes;
             reopen();
@@ -325,7 +327,7 @@ public final class JournalReader implements AutoCloseable {
     }
 
     /** Does the same from a position whose chain head is known. */
-    Digest chainHead(final JournalControl.Position start, final long sequence) throws IOException {
+    Digest chainHead(final ChainPosition start, final long sequence) throws IOException {
         chain.reset(start.sequence(), start.chainHead());
         hasChain = advance(sequence);
         return hasChain ? Digest.read(chain.head(), 0) : null;

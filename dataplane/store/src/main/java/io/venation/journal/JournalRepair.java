@@ -4,6 +4,7 @@ import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.ChainPosition;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.seal.FrameVerifier;
@@ -80,7 +81,7 @@ public final class JournalRepair implements AutoCloseable {
     private final LongHashSet received = new LongHashSet();
 
     /** The last frame of the other site, with its chain head there. */
-    private JournalControl.Position lastReceived;
+    private ChainPosition lastReceived;
 
     private boolean hasNewHeader;
     /** Whether the new header has the chain head of the other site. It must then be proven. */
@@ -195,7 +196,7 @@ public final class JournalRepair implements AutoCloseable {
                 || verifier.verify(address, SealedFrameLayout.LENGTH, 1, sequence, true) != 1) {
             return Result.REFUSED;
         }
-        lastReceived = new JournalControl.Position(sequence, chainHead);
+        lastReceived = new ChainPosition(sequence, chainHead);
         reader.reopen();
         unproven.retainGeneration(control.generation());
         final long first = control.header().segmentOf(sequence);
@@ -424,7 +425,7 @@ public final class JournalRepair implements AutoCloseable {
             final long from = Math.max(segment, control.durable());
             final long end = Math.min(segment + control.header().segmentFrames(), control.written());
             if (from < end) {
-                try (Segment file = Segment.openToWrite(directory, control, segment)) {
+                try (Segment file = Segment.openToWrite(directory, control.file, segment)) {
                     file.rewrite(from, end);
                 } catch (final IOException again) {
                     e.addSuppressed(again);
@@ -437,7 +438,7 @@ public final class JournalRepair implements AutoCloseable {
     private void storeHeader(final Digest head) throws IOException {
         final Path path = SegmentFiles.path(directory, segment);
         try (FileChannel channel = StoreFiles.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            StoreFiles.write(channel, control.header().at(segment, head).page(control.format()), 0);
+            StoreFiles.write(channel, control.header().at(segment, head).page(control.file.format()), 0);
             force(channel);
         }
     }
@@ -445,7 +446,7 @@ public final class JournalRepair implements AutoCloseable {
     /** Writes a frame of the other site if the receipt on the disk proves it. Otherwise the frame waits for its proof. */
     private void write(final long sequence, final long address) throws IOException {
         unproven.remove(sequence);
-        try (Segment file = Segment.openToWrite(directory, control, segment)) {
+        try (Segment file = Segment.openToWrite(directory, control.file, segment)) {
             if (file.isLocated(sequence)
                     && reader.readReceipts(sequence, sequence + 1) == 1
                     && OffHeap.isSame(
@@ -468,7 +469,7 @@ public final class JournalRepair implements AutoCloseable {
     }
 
     private boolean hasProof() throws IOException {
-        final JournalControl.Position after = after(segment);
+        final ChainPosition after = after(segment);
         return after != null && reader.chainHead(segment, after.sequence()) != null;
     }
 
@@ -497,12 +498,12 @@ public final class JournalRepair implements AutoCloseable {
                     peer.durable(0, peer.heardMs());
                 }
             }
-            control.force(StoreFiles.PLAIN);
+            control.hints.force(StoreFiles.PLAIN);
         }
     }
 
     private boolean moveUnproven() throws IOException {
-        try (Segment file = Segment.openToWrite(directory, control, segment)) {
+        try (Segment file = Segment.openToWrite(directory, control.file, segment)) {
             if (!unproven.fitInto(file)) {
                 return false;
             }
@@ -513,7 +514,7 @@ public final class JournalRepair implements AutoCloseable {
         if (otherStart != null) {
             storeHeader(otherStart);
         }
-        control.onFilesReplaced(); // other readers remember chain heads
+        control.hints.onFilesReplaced(); // other readers remember chain heads
         segment = NO_SEGMENT;
         return true;
     }
@@ -594,7 +595,7 @@ public final class JournalRepair implements AutoCloseable {
     /** Computes a chain head from the start of a segment, with the header and the frames that wait for their proof. */
     private Digest headAt(final long first, final long sequence) throws IOException {
         return first == segment && otherStart != null
-                ? reader.chainHead(new JournalControl.Position(first, otherStart), sequence)
+                ? reader.chainHead(new ChainPosition(first, otherStart), sequence)
                 : reader.chainHead(first, sequence);
     }
 
@@ -629,20 +630,20 @@ public final class JournalRepair implements AutoCloseable {
     }
 
     /** Returns the next known chain head after the frames of a segment, or null. */
-    private JournalControl.Position after(final long first) throws IOException {
+    private ChainPosition after(final long first) throws IOException {
         final JournalGap gap = reader.nextGap(first);
         for (long end = first + control.header().segmentFrames();
                 ;
                 end += control.header().segmentFrames()) {
             if (gap != null && gap.first() <= end) {
-                return gap.chainHead() == null ? null : new JournalControl.Position(gap.first(), gap.chainHead());
+                return gap.chainHead() == null ? null : new ChainPosition(gap.first(), gap.chainHead());
             }
             if (end >= control.durable()) {
-                return control.durablePosition();
+                return control.hints.durable.get();
             }
             final SegmentHeader header = reader.segmentHeader(end);
             if (header != null) {
-                return new JournalControl.Position(end, header.chainHead());
+                return new ChainPosition(end, header.chainHead());
             }
         }
     }
@@ -656,7 +657,7 @@ public final class JournalRepair implements AutoCloseable {
      * @throws IOException if the disk fails.
      */
     public synchronized boolean isChained(final long first) throws IOException {
-        final JournalControl.Position after = after(first);
+        final ChainPosition after = after(first);
         final Digest head = after == null ? null : headAt(first, after.sequence());
         return head == null ? !hasForeignHead || segment != first : head.equals(after.chainHead());
     }

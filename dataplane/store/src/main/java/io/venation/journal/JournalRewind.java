@@ -2,7 +2,9 @@ package io.venation.journal;
 
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
+import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.state.JournalHistory;
 import io.venation.message.internal.MessageLayout;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreException;
@@ -57,7 +59,7 @@ final class JournalRewind {
 
     /** Throws unless the journal has never followed a take-over, and shares its history. */
     void requireNew(final long sequence, final TakeOver takeOver) throws IOException {
-        if (JournalHistory.of(control.state()).hasFollowed(takeOver)) {
+        if (JournalHistory.of(control.state()).hasFollowed(takeOver.id())) {
             throw refusal("it has followed the take-over at frame " + takeOver.sequence() + " before");
         }
         try (JournalReader reader = new JournalReader(directory, control, kernels)) {
@@ -76,7 +78,7 @@ final class JournalRewind {
      * @param refillEnd 0 if the journal becomes a copy. Otherwise it stays the original, and gets its frames back up to here.
      */
     JournalFork commit(final long sequence, final Lineage lineage, final long refillEnd) throws IOException {
-        control.isRewinding(true);
+        control.hints.isRewinding(true);
         try (JournalReader reader = new JournalReader(directory, control, kernels)) {
             final Digest head = sequence < control.first() || sequence >= Math.max(control.written(), refillEnd)
                     ? null
@@ -92,13 +94,13 @@ final class JournalRewind {
                     lineage.last().id());
             SavedTail.save(
                     directory,
-                    control,
+                    control.file,
                     Math.max(control.first(), start.sequence),
                     SavedTail.pendingPath(directory, fork.generation()),
                     files);
-            control.update(
+            control.keeper.update(
                     state -> {
-                        JournalHistory.enter(state, lineage, refillEnd > 0, fork, head);
+                        JournalHistory.enter(state, lineage, refillEnd > 0, fork.entry(head));
                         state.refillEnd = refillEnd;
                     },
                     files);
@@ -164,28 +166,28 @@ final class JournalRewind {
         final long generation = history.generation();
         final Path pending = SavedTail.pendingPath(directory, generation);
         if (generation > 0 && Files.exists(pending)) {
-            control.update(_ -> {}, files); // the last writer may have failed to force the state
+            control.keeper.update(_ -> {}, files); // the last writer may have failed to force the state
             publish(history.lastFork(), generation);
             truncate(history.lastFork().sequence(), pending);
             Files.move(pending, SavedTail.path(directory, generation), StandardCopyOption.ATOMIC_MOVE);
         }
-        control.generation(
+        control.hints.generation(
                 control.state().commit > 0
                         ? generation
                         : Math.max(control.generation(), generation)); // the control file can be new
         SavedTail.delete(SavedTail.pendingPath(directory, nextGeneration()));
-        control.isRewinding(false);
+        control.hints.isRewinding(false);
     }
 
-    private void publish(final JournalControl.Position fork, final long generation) throws IOException {
+    private void publish(final ChainPosition fork, final long generation) throws IOException {
 
         control.end(fork);
-        control.generation(generation); // a reader that sees it also sees the lower positions
+        control.hints.generation(generation); // a reader that sees it also sees the lower positions
         control.peers.resetBeyond(fork.sequence());
         if (control.damaged() >= fork.sequence()) {
             control.damaged(JournalControl.NOT_DAMAGED);
         }
-        control.force(files);
+        control.hints.force(files);
     }
 
     private void truncate(final long fork, final Path tail) throws IOException {
@@ -194,15 +196,15 @@ final class JournalRewind {
         SegmentFiles.delete(directory, SegmentFiles.HEADS_PREFIX, first + 1, Long.MAX_VALUE);
         JournalGap.delete(directory, fork, Long.MAX_VALUE);
         if (Files.exists(SegmentFiles.path(directory, first))) {
-            try (Segment segment = Segment.openToWrite(directory, control, first)) {
+            try (Segment segment = Segment.openToWrite(directory, control.file, first)) {
                 segment.truncate(fork);
                 segment.force(files);
             }
         }
         keepSignatures(SegmentFiles.headsPath(tail, first), SegmentFiles.headsPath(directory, first), fork - first);
         files.forceDirectory(directory);
-        control.onFilesReplaced();
-        control.onTakeOversChanged();
+        control.hints.onFilesReplaced();
+        control.hints.onTakeOversChanged();
     }
 
     /** Keeps the signatures of up to {@code frameCount} frames. It reads the saved file, because an interruption can tear the other. */

@@ -28,8 +28,9 @@ public final class JournalWatch {
      */
     public JournalWatch(final List<JournalControl> journals) {
         this.journals = List.copyOf(journals);
-        futex = new Futex(
-                journals.stream().mapToLong(JournalControl::durableWordAddress).toArray());
+        futex = new Futex(journals.stream()
+                .mapToLong(journal -> journal.hints.durable.wordAddress())
+                .toArray());
         words = new int[journals.size()];
         takeChanges();
     }
@@ -50,7 +51,7 @@ public final class JournalWatch {
     private boolean takeChanges() {
         boolean hasChanged = false;
         for (int i = 0; i < words.length; i++) {
-            final int word = journals.get(i).durableWord();
+            final int word = (int) journals.get(i).hints.durable.word();
             hasChanged |= word != words[i];
             words[i] = word;
             futex.expect(i, word);
@@ -60,6 +61,6 @@ public final class JournalWatch {
 
     /** Ends a running {@link #await}, but no later one. Any thread. */
     public void wake() {
-        Futex.wake(journals.getFirst().durableWordAddress());
+        Futex.wake(journals.getFirst().hints.durable.wordAddress());
     }
 }

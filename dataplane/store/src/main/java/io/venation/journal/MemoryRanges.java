@@ -14,7 +14,9 @@ import org.agrona.UnsafeApi;
  * own buffers. One thread at a time. Allocates nothing after construction.
  */
 final class MemoryRanges {
-    private final ByteBuffer[] buffers = new ByteBuffer[JournalReader.BATCH_LIMIT];
+    static final int LIMIT = 16;
+
+    private final ByteBuffer[] buffers = new ByteBuffer[LIMIT];
     private int count;
     private int length;
 
@@ -31,7 +33,7 @@ final class MemoryRanges {
         return this;
     }
 
-    /** Adds one of up to {@link JournalReader#BATCH_LIMIT} ranges. Each has at most the length of a sealed frame. */
+    /** Adds one of up to {@link #LIMIT} ranges. Each has at most the length of a sealed frame. */
     void add(final long address, final int rangeLength) {
         final ByteBuffer buffer = buffers[count++].clear().limit(rangeLength);
         UnsafeApi.putLong(buffer, BufferUtil.BYTE_BUFFER_ADDRESS_FIELD_OFFSET, address);

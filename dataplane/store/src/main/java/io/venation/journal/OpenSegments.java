@@ -81,15 +81,15 @@ final class OpenSegments implements AutoCloseable {
     /** Adds the next segment. It is durable at once if it is the first one, or if the journal has format 1. */
     void begin(final SegmentHeader header) throws IOException {
         // Version 0.1.0 can share a journal of format 1, and does not look for pending segments.
-        if (last == null || control.format() == SegmentFormat.PADDED_BYTES) {
+        if (last == null || control.file.format() == SegmentFormat.PADDED_BYTES) {
             finish();
-            resume(Segment.create(directory, control, header, files));
+            resume(Segment.create(directory, control.file, header, files));
             return;
         }
         if (mustWait()) {
             catchUp();
         }
-        last = Segment.createPending(directory, control, header);
+        last = Segment.createPending(directory, control.file, header);
         pending.add(new Pending(last, header));
     }
 
@@ -100,7 +100,7 @@ final class OpenSegments implements AutoCloseable {
     void allowBlocks(final long address, final long stride, final int count) throws IOException {
         for (int i = 0; i < count && last != withBlocks; i++) {
             if (MessageLayout.isBlock(address + i * stride + SealedFrameLayout.FRAME_OFFSET)) {
-                control.allowBlocks(files);
+                control.file.allowBlocks(files);
                 final SegmentHeader header = last.header();
                 if (header != null) { // the next force includes it
                     last.writeHeader(header, SegmentFormat.PACKED_BLOCKS);
@@ -149,10 +149,10 @@ final class OpenSegments implements AutoCloseable {
                 return 0;
             }
             final long durable = control.durable();
-            long end = control.copyWritten(forcedHead);
+            long end = control.hints.written.copy(forcedHead);
             while (end < 0) {
                 Thread.onSpinWait();
-                end = control.copyWritten(forcedHead);
+                end = control.hints.written.copy(forcedHead);
             }
             if (end == durable) {
                 return 0;
@@ -223,7 +223,7 @@ final class OpenSegments implements AutoCloseable {
     /** If the system has evicted the pages of a failed force, the rewrite copies the old content of the disk. So this method verifies it. */
     private void rewrite(final Segment segment, final long from, final long end) throws IOException {
         if (segment != published) {
-            segment.writeHeader(pending.getFirst().header, control.format());
+            segment.writeHeader(pending.getFirst().header, control.file.format());
         }
         segment.rewrite(from, end);
         final FrameKernels kernels = Kernels.select(); // those of the journal belong to the appending thread
@@ -241,7 +241,7 @@ final class OpenSegments implements AutoCloseable {
         final boolean hasEmpty = !pending.isEmpty(); // a full disk has refused its first frame
         close();
         if (hasEmpty) {
-            Segment.deletePending(directory, control);
+            Segment.deletePending(directory, control.file);
         }
     }
 

@@ -3,6 +3,7 @@ package io.venation.journal;
 import io.venation.codec.journal.PeerEntryEncoder;
 import io.venation.frame.PrintableText;
 import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.JournalView;
 import io.venation.nativehash.internal.Futex;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -54,12 +55,12 @@ public final class PeerStatus {
     /** Address of the futex for {@link JournalControl#awaitReplicated}. */
     private final long sitesWord;
 
-    private final JournalControl control;
+    private final JournalView control;
 
     /** Of the name that the entry had when it was looked up. */
     private long nameHash;
 
-    PeerStatus(final MemorySegment memory, final long sitesWord, final JournalControl control) {
+    PeerStatus(final MemorySegment memory, final long sitesWord, final JournalView control) {
         this.control = control;
         nameHash = nameHash(memory, 0);
         this.sitesWord = sitesWord;

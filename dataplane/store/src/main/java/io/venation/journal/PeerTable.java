@@ -1,6 +1,8 @@
 package io.venation.journal;
 
 import io.venation.codec.journal.PeerEntryEncoder;
+import io.venation.journal.internal.JournalView;
+import io.venation.journal.internal.control.ControlMap;
 import java.lang.foreign.MemorySegment;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -9,21 +11,21 @@ import java.util.UUID;
 
 /** Manages the entries of the peers in the control file. Any thread. */
 final class PeerTable {
-    private static final int PEER_LIMIT = JournalControl.PEER_LIMIT;
-    private static final int PEERS_OFFSET = 8_192;
+    private static final int PEER_LIMIT = ControlMap.PEER_LIMIT;
+    private static final int PEERS_OFFSET = ControlMap.PEERS_OFFSET;
 
     private static final int PEER_LENGTH = PeerEntryEncoder.BLOCK_LENGTH;
 
     /** All sites wake the threads that wait for the position of the first one. */
     static final int SITES_WORD_OFFSET = PEERS_OFFSET + PeerEntryEncoder.durableEncodingOffset();
 
-    static final int END_OFFSET = PEERS_OFFSET + PEER_LIMIT * PEER_LENGTH;
-
+    private final ControlMap hints;
     private final MemorySegment memory;
-    private final JournalControl control;
+    private final JournalView control;
 
-    PeerTable(final MemorySegment memory, final JournalControl control) {
-        this.memory = memory;
+    PeerTable(final ControlMap hints, final JournalView control) {
+        this.hints = hints;
+        memory = hints.memory;
         this.control = control;
     }
 
@@ -111,7 +113,7 @@ final class PeerTable {
     }
 
     private long durableAt(final int index) {
-        return control.get(PEERS_OFFSET + (long) index * PEER_LENGTH + PeerEntryEncoder.durableEncodingOffset());
+        return hints.get(PEERS_OFFSET + (long) index * PEER_LENGTH + PeerEntryEncoder.durableEncodingOffset());
     }
 
     private long confirmedAt(final int index, final UUID epochId, final long unprovenLimit) {

@@ -1,5 +1,7 @@
 package io.venation.journal;
 
+import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.control.RetentionClock;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -55,7 +57,7 @@ public record Retention(long bytes, long ageMs) {
             throws IOException {
         final long oldestMs =
                 SegmentFiles.modifiedMs(directory, control.header().segmentOf(control.first()));
-        final long timeMs = RetentionClock.advance(control, nowMs, uptimeMs, oldestMs, ageMs);
+        final long timeMs = RetentionClock.advance(control.hints, nowMs, uptimeMs, oldestMs, ageMs);
         if (equals(ALL)) {
             return;
         }
@@ -64,7 +66,7 @@ public record Retention(long bytes, long ageMs) {
             resetFutureTimes(directory, segments, nowMs);
         }
         final int excessCount = excessCount(directory, control, segments, bytes);
-        final RetentionHold hold = control.state().hold;
+        final SiteState.Hold hold = control.state().hold;
         final int unheldCount = excessCount(directory, control, segments, hold.bytes());
         for (int i = 0; i < segments.length - 1 && segments[i + 1] <= control.deletable(); i++) {
             final Path path = SegmentFiles.path(directory, segments[i]);
@@ -78,7 +80,7 @@ public record Retention(long bytes, long ageMs) {
                 if (i >= unheldCount && loss.concerns(hold)) {
                     break;
                 }
-                if (control.raiseFirst(segments[i + 1])) {
+                if (control.keeper.raiseFirst(segments[i + 1])) {
                     loss.record(directory, control, log);
                 }
             }
@@ -97,7 +99,7 @@ public record Retention(long bytes, long ageMs) {
         if (bytes == Long.MAX_VALUE || last < 1) {
             return 0;
         }
-        final long expected = control.format() == SegmentFormat.PADDED_BYTES
+        final long expected = control.file.format() == SegmentFormat.PADDED_BYTES
                 ? PaddedSegment.length(control.header().segmentFrames())
                 : SegmentFiles.length(directory, segments[last - 1]);
         long total = Math.max(expected, SegmentFiles.length(directory, segments[last]));

@@ -2,6 +2,7 @@ package io.venation.journal;
 
 import io.venation.frame.PrintableText;
 import io.venation.journal.internal.Consumers;
+import io.venation.journal.internal.SiteState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,7 +56,8 @@ public record RetentionHold(List<String> sites, List<String> consumers, long byt
      */
     public static RetentionHold of(final Path directory) throws IOException {
         try (JournalControl control = JournalControl.open(directory)) {
-            return control.state().hold;
+            final SiteState.Hold hold = control.state().hold;
+            return new RetentionHold(hold.sites(), hold.consumers(), hold.bytes());
         }
     }
 
@@ -66,7 +68,7 @@ public record RetentionHold(List<String> sites, List<String> consumers, long byt
      */
     public void store(final Path directory) throws IOException {
         try (JournalControl control = JournalControl.open(directory)) {
-            control.update(state -> state.hold = this);
+            control.update(state -> state.hold = new SiteState.Hold(sites, consumers, bytes));
         }
     }
 

@@ -80,7 +80,7 @@ record RetentionLoss(NavigableMap<String, Long> sites, NavigableMap<String, Long
     }
 
     /** Returns whether a named site or consumer needs the segment. */
-    boolean concerns(final RetentionHold hold) {
+    boolean concerns(final SiteState.Hold hold) {
         return hold.sites().stream().anyMatch(sites::containsKey)
                 || hold.consumers().stream().anyMatch(consumers::containsKey);
     }

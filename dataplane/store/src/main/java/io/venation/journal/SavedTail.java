@@ -1,5 +1,6 @@
 package io.venation.journal;
 
+import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Role;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
@@ -26,14 +27,10 @@ final class SavedTail {
 
     /** Saves the frames from {@code first} on durably. The caller is the writer of the journal, and has forced it. */
     static void save(
-            final Path directory,
-            final JournalControl control,
-            final long first,
-            final Path tail,
-            final StoreFiles files)
+            final Path directory, final ControlFile control, final long first, final Path tail, final StoreFiles files)
             throws IOException {
         JournalDirectory.prepare(tail, files);
-        final long firstSegment = control.header().segmentOf(first);
+        final long firstSegment = control.header.segmentOf(first);
         for (final String prefix : List.of(SegmentFiles.PREFIX, SegmentFiles.HEADS_PREFIX, JournalGap.PREFIX)) {
             for (final long number : SegmentFiles.list(directory, prefix)) {
                 if (number >= firstSegment) {
@@ -41,17 +38,19 @@ final class SavedTail {
                 }
             }
         }
-        try (JournalControl saved = JournalControl.create(tail, control.header(), control.format(), files)) {
+        try (ControlFile saved = ControlFile.create(tail, control.header, control.format(), files)) {
 
-            saved.end(control.durablePosition());
-            saved.update(
+            final ChainPosition end = control.hints.durable.get();
+            saved.hints.written.set(end.sequence(), end.chainHead().toBytes());
+            saved.hints.durable.set(end.sequence(), end.chainHead().toBytes());
+            saved.keeper.update(
                     state -> {
                         state.apply(new Role.Follow()); // no writer may continue it by mistake
                         state.first = first;
-                        state.end = control.durablePosition();
+                        state.end = end;
                     },
                     files);
-            saved.force(files);
+            saved.hints.force(files);
         }
         files.forceDirectory(tail);
         files.forceDirectory(directory);

@@ -15,7 +15,7 @@ final class Scratch implements AutoCloseable {
     private static final ArrayDeque<Scratch> FREE = new ArrayDeque<>();
 
     /** Has room for a batch of frames. */
-    final ByteBuffer data = ByteBuffer.allocateDirect(JournalReader.BATCH_LIMIT * SealedFrameLayout.LENGTH);
+    final ByteBuffer data = ByteBuffer.allocateDirect(MemoryRanges.LIMIT * SealedFrameLayout.LENGTH);
 
     final long dataAddress = BufferUtil.address(data);
     final MemoryRanges ranges = new MemoryRanges(data);

@@ -41,7 +41,7 @@ abstract sealed class Segment implements AutoCloseable permits PaddedSegment, Pa
     }
 
     /** Opens a segment under either of its names. */
-    static Segment openToRead(final Path directory, final JournalControl control, final long first) throws IOException {
+    static Segment openToRead(final Path directory, final ControlFile control, final long first) throws IOException {
         final Path path = SegmentFiles.path(directory, first);
         try {
             return open(path, control, first, StandardOpenOption.READ);
@@ -54,24 +54,22 @@ abstract sealed class Segment implements AutoCloseable permits PaddedSegment, Pa
         }
     }
 
-    static Segment openToWrite(final Path directory, final JournalControl control, final long first)
-            throws IOException {
+    static Segment openToWrite(final Path directory, final ControlFile control, final long first) throws IOException {
         return openToWrite(SegmentFiles.path(directory, first), first, control);
     }
 
-    static Segment openPending(final Path directory, final JournalControl control, final long first)
-            throws IOException {
+    static Segment openPending(final Path directory, final ControlFile control, final long first) throws IOException {
         return openToWrite(SegmentFiles.pendingPath(directory, first), first, control);
     }
 
-    private static Segment openToWrite(final Path path, final long first, final JournalControl control)
+    private static Segment openToWrite(final Path path, final long first, final ControlFile control)
             throws IOException {
         return open(path, control, first, StandardOpenOption.READ, StandardOpenOption.WRITE);
     }
 
     /** Creates a durable segment without frames. Leaves no file if it fails. */
     static Segment create(
-            final Path directory, final JournalControl control, final SegmentHeader header, final StoreFiles files)
+            final Path directory, final ControlFile control, final SegmentHeader header, final StoreFiles files)
             throws IOException {
         final Segment segment = createFile(SegmentFiles.path(directory, header.firstSequence()), control, header);
         try {
@@ -85,12 +83,12 @@ abstract sealed class Segment implements AutoCloseable permits PaddedSegment, Pa
     }
 
     /** Creates a segment without frames under its pending name, and forces nothing. Leaves no file if it fails. */
-    static Segment createPending(final Path directory, final JournalControl control, final SegmentHeader header)
+    static Segment createPending(final Path directory, final ControlFile control, final SegmentHeader header)
             throws IOException {
         return createFile(SegmentFiles.pendingPath(directory, header.firstSequence()), control, header);
     }
 
-    private static Segment createFile(final Path path, final JournalControl control, final SegmentHeader header)
+    private static Segment createFile(final Path path, final ControlFile control, final SegmentHeader header)
             throws IOException {
         final Segment segment = open(
                 path,
@@ -109,28 +107,28 @@ abstract sealed class Segment implements AutoCloseable permits PaddedSegment, Pa
         }
     }
 
-    private void delete(final JournalControl control) throws IOException {
+    private void delete(final ControlFile control) throws IOException {
         close();
         Files.deleteIfExists(path);
-        control.onFilesReplaced(); // a reader can have opened the file for its header
+        control.hints.onFilesReplaced(); // a reader can have opened the file for its header
     }
 
     /** Deletes all pending segments. Force the directory before the next append. */
-    static void deletePending(final Path directory, final JournalControl control) throws IOException {
+    static void deletePending(final Path directory, final ControlFile control) throws IOException {
         for (final long first : SegmentFiles.list(directory, SegmentFiles.PENDING_PREFIX)) {
             Files.deleteIfExists(SegmentFiles.pendingPath(directory, first));
-            control.onFilesReplaced();
+            control.hints.onFilesReplaced();
         }
     }
 
     /** The control file determines the format, because the header of the segment can be damaged. */
     private static Segment open(
-            final Path path, final JournalControl control, final long first, final OpenOption... options)
+            final Path path, final ControlFile control, final long first, final OpenOption... options)
             throws IOException {
         final FileChannel channel = StoreFiles.open(path, options);
         return control.format() == SegmentFormat.PADDED_BYTES
-                ? new PaddedSegment(path, channel, first, control.header())
-                : new PackedSegment(path, channel, first, control.header());
+                ? new PaddedSegment(path, channel, first, control.header)
+                : new PackedSegment(path, channel, first, control.header);
     }
 
     final void writeHeader(final SegmentHeader header, final SegmentFormat format) throws IOException {

@@ -1,7 +1,6 @@
 package io.venation.journal;
 
 import io.venation.codec.journal.SegmentHeaderDecoder;
-import io.venation.journal.internal.FrameEntry;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
@@ -14,8 +13,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Lists the valid pairs of version and content in a header page. All segments of a journal have the same one, except that older ones can lack blocks. */
 enum SegmentFormat {
     PADDED_BYTES(1, StreamContent.BYTES),
-    PACKED_BYTES(FrameEntry.VERSION, StreamContent.BYTES),
-    PACKED_MESSAGES(FrameEntry.VERSION, StreamContent.MESSAGES),
+    PACKED_BYTES(2, StreamContent.BYTES),
+    PACKED_MESSAGES(2, StreamContent.MESSAGES),
     /** Has the layout of version 2. Releases that would step over blocks refuse it. */
     PACKED_BLOCKS(3, StreamContent.MESSAGES);
 
@@ -47,7 +46,7 @@ enum SegmentFormat {
         }
         throw new StoreException(
                 path,
-                decoder.version() == FrameEntry.VERSION || decoder.version() == PACKED_BLOCKS.version
+                decoder.version() == PACKED_BYTES.version || decoder.version() == PACKED_BLOCKS.version
                         ? "has the unknown content " + decoder.reserved() + ". Use a later release"
                         : "has version " + decoder.version() + ". This program reads only versions 1 to 3");
     }

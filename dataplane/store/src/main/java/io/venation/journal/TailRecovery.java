@@ -1,7 +1,10 @@
 package io.venation.journal;
 
 import io.venation.hashing.FrameKernels;
+import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.state.JournalHistory;
+import io.venation.journal.internal.state.StateFiles;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
@@ -32,8 +35,8 @@ final class TailRecovery {
     }
 
     /** Opens the control file of a journal. If it is missing or damaged, creates it from the state or the header of a segment. */
-    static JournalControl openControl(final Path directory, final StoreFiles files) throws IOException {
-        final JournalControl control = JournalControl.openOrNull(directory);
+    static ControlFile openControl(final Path directory, final StoreFiles files) throws IOException {
+        final ControlFile control = ControlFile.openOrNull(directory);
         if (control != null) {
             return control;
         }
@@ -42,12 +45,12 @@ final class TailRecovery {
             final Path path = SegmentFiles.path(directory, first);
             final SegmentHeader header = SegmentHeader.read(path);
             if (header != null) {
-                return JournalControl.create(
+                return ControlFile.create(
                         directory, state == null ? header : state.header, SegmentFormat.read(path), files);
             }
         }
         if (state != null) {
-            return JournalControl.create(directory, state.header, SegmentFormat.PACKED_BYTES, files);
+            return ControlFile.create(directory, state.header, SegmentFormat.PACKED_BYTES, files);
         }
         throw new StoreException(directory, "the headers of all its files are damaged. Restore it from another site");
     }
@@ -55,13 +58,13 @@ final class TailRecovery {
     /** Returns whether the control file needs no recovery. The caller knows that the journal has no writer. */
     boolean isRecovered() throws IOException {
         final SiteState state = control.state();
-        final JournalControl.Position end = control.durablePosition();
+        final ChainPosition end = control.hints.durable.get();
         if (end == null
-                || !end.equals(control.writtenPosition())
+                || !end.equals(control.hints.written.get())
                 || state.refillEnd > 0
-                || control.generationHint() != JournalHistory.of(state).generation()
-                || Files.exists(SavedTail.pendingPath(directory, control.generationHint()))
-                || (state.commit > 0 && control.stamp() != state.commit)
+                || control.hints.generationHint() != JournalHistory.of(state).generation()
+                || Files.exists(SavedTail.pendingPath(directory, control.hints.generationHint()))
+                || (state.commit > 0 && control.hints.stamp() != state.commit)
                 || (!state.role().isCopy() && end.sequence() < state.end.sequence())) {
             return false;
         }
@@ -101,9 +104,9 @@ final class TailRecovery {
     }
 
     /** Returns the latest position that is known to have been durable. The hint of a control file from before a rewind does not count. */
-    JournalControl.Position knownEnd(final boolean isHintCurrent) {
-        final JournalControl.Position hint = isHintCurrent ? control.durablePosition() : null;
-        final JournalControl.Position stored = control.state().end;
+    ChainPosition knownEnd(final boolean isHintCurrent) {
+        final ChainPosition hint = isHintCurrent ? control.hints.durable.get() : null;
+        final ChainPosition stored = control.state().end;
         return hint != null && hint.sequence() > stored.sequence() ? hint : stored;
     }
 
@@ -117,12 +120,12 @@ final class TailRecovery {
 
     /** Returns whether an older file has brought back frames that a rewind has removed. They are valid, but lead to another chain head. */
     private boolean isFromBeforeRewind(final JournalReader reader, final long durable) throws IOException {
-        final JournalControl.Position end = control.durablePosition();
+        final ChainPosition end = control.hints.durable.get();
         final long first = control.header().segmentOf(durable);
         if (control.generation() == 0
                 || end == null
                 || end.sequence() != durable
-                || !end.equals(control.writtenPosition())
+                || !end.equals(control.hints.written.get())
                 || LongStream.of(SegmentFiles.list(directory)).anyMatch(segment -> segment > first)) {
             return false;
         }
@@ -131,8 +134,8 @@ final class TailRecovery {
     }
 
     /** Returns the position at which a writer continues, and removes the later files. The caller must cut off the data after it. */
-    JournalControl.Position continueAt(final long next, final JournalControl.Position known) throws IOException {
-        Segment.deletePending(directory, control); // first, so that their headers give no chain head
+    ChainPosition continueAt(final long next, final ChainPosition known) throws IOException {
+        Segment.deletePending(directory, control.file); // first, so that their headers give no chain head
         try (JournalReader reader = new JournalReader(directory, control, kernels)) {
             final Digest chainHead =
                     followsDamage(reader, known, next) ? reader.chainHead(known, next) : chainHead(reader, known, next);
@@ -143,15 +146,15 @@ final class TailRecovery {
                                 + " is damaged or missing. Keep this directory, and copy the stream into a new directory");
             }
             if (next < control.first()) {
-                control.first(next, files);
+                control.keeper.first(next, files);
             }
             JournalGap.delete(directory, next, Long.MAX_VALUE); // a killed process has not continued after the gap
-            return new JournalControl.Position(next, chainHead);
+            return new ChainPosition(next, chainHead);
         }
     }
 
     /** Returns whether frames after a known position must continue its chain head, because an earlier receipt can be damaged. */
-    private boolean followsDamage(final JournalReader reader, final JournalControl.Position known, final long next)
+    private boolean followsDamage(final JournalReader reader, final ChainPosition known, final long next)
             throws IOException {
         long first = control.header().segmentOf(next - 1);
         while (first > control.header().firstSequence()
@@ -159,7 +162,7 @@ final class TailRecovery {
                 && reader.segmentHeader(first) == null) {
             first -= control.header().segmentFrames(); // the reader computes the head from the last intact header on
         }
-        final JournalControl.Position written = control.writtenPosition();
+        final ChainPosition written = control.hints.written.get();
         return known.sequence() <= next
                 && known.sequence() > first
                 && (written == null || written.sequence() != next)
@@ -200,11 +203,11 @@ final class TailRecovery {
         if (computed != null && !computed.equals(header.chainHead()) && reader.validEnd(first, end) == end) {
             return false;
         }
-        try (Segment full = Segment.openToWrite(directory, control, first);
-                Segment next = Segment.openPending(directory, control, end)) {
+        try (Segment full = Segment.openToWrite(directory, control.file, first);
+                Segment next = Segment.openPending(directory, control.file, end)) {
             full.rewrite(Math.clamp(durable, first, end), end); // the last writer may have failed to force them
             full.force(files);
-            next.writeHeader(header, control.format());
+            next.writeHeader(header, control.file.format());
             next.force(files);
             next.publish(directory, files);
         }
@@ -234,29 +237,29 @@ final class TailRecovery {
             restoreContentFromState();
             return;
         }
-        if ((format == SegmentFormat.PADDED_BYTES) != (control.format() == SegmentFormat.PADDED_BYTES)) {
+        if ((format == SegmentFormat.PADDED_BYTES) != (control.file.format() == SegmentFormat.PADDED_BYTES)) {
             throw new StoreException(
                     segment,
                     "has format " + format.version
                             + ", unlike its journal. Move it to another directory, and run: venation link verify "
                             + directory);
         }
-        control.content(format.content);
+        control.hints.content(format.content);
         if (format == SegmentFormat.PACKED_BLOCKS) {
-            control.allowBlocks(files);
+            control.file.allowBlocks(files);
         }
     }
 
     private void restoreContentFromState() {
         if (control.state().hasMessages) {
-            control.content(StreamContent.MESSAGES);
+            control.hints.content(StreamContent.MESSAGES);
         }
     }
 
     /** Returns the end of the complete frames in the last segment. Verifies those that may not be durable. */
     private long segmentEnd(final JournalReader reader, final long first, final long durable) throws IOException {
         final long end;
-        try (Segment segment = Segment.openToRead(directory, control, first)) {
+        try (Segment segment = Segment.openToRead(directory, control.file, first)) {
             end = segment.end();
         }
         return reader.validEnd(Math.min(end, Math.max(first, durable)), end);
@@ -267,12 +270,12 @@ final class TailRecovery {
      * head that two of three sources confirm: a damaged receipt changes the computed head, and the control file contains it
      * twice.
      */
-    private Digest chainHead(final JournalReader reader, final JournalControl.Position known, final long next)
+    private Digest chainHead(final JournalReader reader, final ChainPosition known, final long next)
             throws IOException {
         final SegmentHeader header = control.header();
         final Digest computed = next == header.firstSequence() ? header.chainHead() : reader.chainHead(next);
-        final JournalControl.Position written = control.writtenPosition();
-        final boolean isConfirmed = new JournalControl.Position(next, computed).equals(control.durablePosition());
+        final ChainPosition written = control.hints.written.get();
+        final boolean isConfirmed = new ChainPosition(next, computed).equals(control.hints.durable.get());
         if (control.state().end.sequence() == next && !isConfirmed) {
             return control.state().end.chainHead();
         }
@@ -284,7 +287,7 @@ final class TailRecovery {
         }
         // The frames after the known position are verified, and in format 2 that includes their lengths.
         final boolean isProven = computed != null
-                && control.format() != SegmentFormat.PADDED_BYTES
+                && control.file.format() != SegmentFormat.PADDED_BYTES
                 && known.sequence() < next
                 && known.chainHead().equals(reader.chainHead(known.sequence()));
         return isProven ? computed : written.chainHead();

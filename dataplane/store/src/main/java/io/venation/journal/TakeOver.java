@@ -1,11 +1,9 @@
 package io.venation.journal;
 
+import io.venation.journal.internal.state.JournalHistory;
 import io.venation.receipt.Digest;
-import io.venation.store.StoreFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -27,24 +25,6 @@ public record TakeOver(UUID id, long sequence, Digest chainHead) {
         }
     }
 
-    /** Returns a new record for the end of a journal. Its id depends on the time, the process and the files of this site. */
-    static TakeOver at(final Path directory, final JournalControl control, final long nowMs) throws IOException {
-        final JournalControl.Position end = control.durablePosition();
-        final List<?> facts = Arrays.asList(
-                end,
-                nowMs,
-                ProcessHandle.current().pid(),
-                directory.toAbsolutePath(),
-                StoreFiles.fileKey(directory),
-                control.takeOverChanges(),
-                control.state().commit,
-                control.state().epoch().id());
-        return new TakeOver(
-                UUID.nameUUIDFromBytes(facts.toString().getBytes(StandardCharsets.UTF_8)),
-                end.sequence(),
-                end.chainHead());
-    }
-
     /**
      * Returns the take-overs in the history of a journal: its own, and those of its sources.
      *
@@ -53,6 +33,12 @@ public record TakeOver(UUID id, long sequence, Digest chainHead) {
      * @throws IOException if the disk fails, or the records are damaged.
      */
     public static List<TakeOver> list(final Path directory) throws IOException {
-        return JournalHistory.read(directory).takeOvers();
+        return list(ControlFile.history(directory));
+    }
+
+    static List<TakeOver> list(final JournalHistory history) {
+        return history.takeOvers().stream()
+                .map(entry -> new TakeOver(entry.id(), entry.sequence(), entry.chainHead()))
+                .toList();
     }
 }

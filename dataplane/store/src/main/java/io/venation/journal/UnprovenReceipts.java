@@ -3,6 +3,7 @@ package io.venation.journal;
 import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.internal.FrameEntry;
+import io.venation.journal.internal.control.ControlMap;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,7 +23,7 @@ import org.agrona.collections.LongArrayList;
  */
 public final class UnprovenReceipts {
     /** The frame that the repair needs next. */
-    long next = JournalControl.NOT_DAMAGED;
+    long next = ControlMap.NOT_DAMAGED;
 
     /** By sequence: frames of other sites, which the receipt chain has not proven yet. */
     private final Long2ObjectHashMap<Slot> slots = new Long2ObjectHashMap<>();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.FrameLocation;
+import io.venation.journal.internal.control.ControlMap;
 import io.venation.receipt.Digest;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
@@ -59,7 +60,7 @@ final class DamagedHintsTest {
     @ValueSource(booleans = {false, true})
     void shouldIgnoreAFlippedBitInEachWordOfTheControlFile(final boolean isCopy) throws IOException {
         final Path directory = create("journal", isCopy);
-        final Path file = directory.resolve(JournalControl.NAME);
+        final Path file = directory.resolve(ControlMap.NAME);
         final SplittableRandom random = new SplittableRandom(SEED);
         final int[] offsets = IntStream.concat(
                         IntStream.range(4_096 / 8, (4_096 + 256) / 8), IntStream.range(8_192 / 8, (8_192 + 1_024) / 8))
@@ -105,7 +106,7 @@ final class DamagedHintsTest {
     void shouldNotTakeOverWithoutTheLastDurableFrames() throws IOException {
         final Path directory = create("journal", true);
         Files.delete(SegmentFiles.path(directory, END - 2));
-        Files.delete(directory.resolve(JournalControl.NAME));
+        Files.delete(directory.resolve(ControlMap.NAME));
         final StoreException refused = assertThrows(
                 StoreException.class,
                 () -> FrameJournal.takeOver(directory, frames.kernels, SystemEpochClock.INSTANCE));
@@ -172,7 +173,7 @@ final class DamagedHintsTest {
     @Test
     void shouldOpenIfItsControlFileIsOlderThanADamagedEntry() throws IOException {
         final Path directory = create("journal", true);
-        final byte[] older = Files.readAllBytes(directory.resolve(JournalControl.NAME));
+        final byte[] older = Files.readAllBytes(directory.resolve(ControlMap.NAME));
         try (FrameJournal journal = frames.open(directory, true)) {
             frames.append(journal, 1);
         }
@@ -181,7 +182,7 @@ final class DamagedHintsTest {
         final byte[] bytes = Files.readAllBytes(segment);
         bytes[(int) location.receiptOffset()] ^= 1;
         Files.write(segment, bytes);
-        Files.write(directory.resolve(JournalControl.NAME), older);
+        Files.write(directory.resolve(ControlMap.NAME), older);
         try (FrameJournal journal = frames.open(directory, true)) {
             assertEquals(END + 1, journal.next());
         }
@@ -196,7 +197,7 @@ final class DamagedHintsTest {
             frames.append(journal, 2);
         }
         Files.delete(SegmentFiles.path(directory, 0));
-        Files.delete(directory.resolve(JournalControl.NAME));
+        Files.delete(directory.resolve(ControlMap.NAME));
         try (JournalControl control = JournalControl.open(directory)) {
             assertEquals(
                     List.of(0L, 2L, StreamContent.MESSAGES),

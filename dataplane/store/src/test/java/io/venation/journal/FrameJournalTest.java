@@ -12,6 +12,8 @@ import io.venation.codec.journal.JournalControlEncoder;
 import io.venation.codec.journal.PeerEntryEncoder;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.internal.FrameLocation;
+import io.venation.journal.internal.control.ControlMap;
+import io.venation.journal.internal.control.RetentionClock;
 import io.venation.receipt.Digest;
 import io.venation.receipt.Suite;
 import io.venation.seal.ResultCode;
@@ -351,7 +353,7 @@ class FrameJournalTest {
     void shouldCompleteAnInterruptedCreation(final int length) throws Exception {
         final SegmentHeader later =
                 NumberedFrames.header().at(2 * NumberedFrames.SEGMENT_FRAMES, new Digest(1, 2, 3, 4));
-        final Path control = directory().resolve(JournalControl.NAME);
+        final Path control = directory().resolve(ControlMap.NAME);
         FrameJournal.create(directory(), later, frames.kernels, SystemEpochClock.INSTANCE, true)
                 .close();
         final byte[] created = Files.readAllBytes(control);
@@ -399,7 +401,7 @@ class FrameJournalTest {
         try (FrameJournal journal = create()) {
             frames.append(journal, 20);
         }
-        Files.delete(directory().resolve(JournalControl.NAME));
+        Files.delete(directory().resolve(ControlMap.NAME));
         try (FrameJournal journal = open(false)) {
             assertEquals(20, journal.next());
         }
@@ -569,10 +571,11 @@ class FrameJournalTest {
         final long dayMs = TimeUnit.DAYS.toMillis(1);
         try (FrameJournal journal = create()) {
             final JournalControl control = journal.control();
-            RetentionClock.advance(control, 100 * dayMs, 0, 96 * dayMs, 7 * dayMs);
-            RetentionClock.advance(control, 102 * dayMs, 5 * dayMs, 96 * dayMs, 7 * dayMs);
-            RetentionClock.advance(control, 107 * dayMs, 7 * dayMs, 96 * dayMs, 7 * dayMs);
-            assertEquals(109 * dayMs, RetentionClock.advance(control, 112 * dayMs, 12 * dayMs, 96 * dayMs, 7 * dayMs));
+            RetentionClock.advance(control.hints, 100 * dayMs, 0, 96 * dayMs, 7 * dayMs);
+            RetentionClock.advance(control.hints, 102 * dayMs, 5 * dayMs, 96 * dayMs, 7 * dayMs);
+            RetentionClock.advance(control.hints, 107 * dayMs, 7 * dayMs, 96 * dayMs, 7 * dayMs);
+            assertEquals(
+                    109 * dayMs, RetentionClock.advance(control.hints, 112 * dayMs, 12 * dayMs, 96 * dayMs, 7 * dayMs));
         }
     }
 
@@ -595,6 +598,7 @@ class FrameJournalTest {
             frames.append(journal, 4 * NumberedFrames.SEGMENT_FRAMES);
             journal.force();
             journal.control()
+                    .keeper
                     .first(
                             2 * NumberedFrames.SEGMENT_FRAMES,
                             StoreFiles.PLAIN); // another process is deleting two segments
@@ -633,7 +637,7 @@ class FrameJournalTest {
             frames.check(directory(), 0, 12);
             try (JournalControl control = JournalControl.open(directory())) {
                 assertEquals(JournalControl.NOT_DAMAGED, control.damaged());
-                assertEquals(format, control.format());
+                assertEquals(format, control.file.format());
                 assertEquals(0, control.generation());
             }
         }
@@ -654,7 +658,7 @@ class FrameJournalTest {
     }
 
     private Path control() {
-        return directory().resolve(JournalControl.NAME);
+        return directory().resolve(ControlMap.NAME);
     }
 
     private void flip(final byte[] written, final int index, final int bit) throws IOException {
@@ -666,7 +670,7 @@ class FrameJournalTest {
     /** Another program has written the file. Its first page contains only zeros, as in a new control file. */
     @Test
     void shouldNotOverwriteAForeignControlFile() throws Exception {
-        final Path control = Files.createDirectory(directory()).resolve(JournalControl.NAME);
+        final Path control = Files.createDirectory(directory()).resolve(ControlMap.NAME);
         final byte[] foreign = new byte[SegmentHeader.PAGE_LENGTH + 1];
         foreign[SegmentHeader.PAGE_LENGTH] = 1;
         Files.write(control, foreign);

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.MixedMessages.Message;
+import io.venation.journal.internal.control.ControlMap;
+import io.venation.journal.internal.state.JournalHistory;
 import io.venation.seal.ResultCode;
 import io.venation.store.PowerLoss;
 import io.venation.store.SmallDisk;
@@ -128,7 +130,7 @@ final class JournalRewindTest {
             assertThrows(StoreException.class, () -> journal.rewind(sequence, takeOver));
             frames.check(fork.tail(directory), sequence, END);
         }
-        Files.delete(directory.resolve(JournalControl.NAME));
+        Files.delete(directory.resolve(ControlMap.NAME));
         try (FrameJournal journal = frames.open(directory, true)) {
             assertEquals(1, journal.control().generation());
         }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.journal.MixedMessages.Message;
+import io.venation.journal.internal.control.ControlMap;
 import io.venation.receipt.Suite;
 import io.venation.store.PowerLoss;
 import io.venation.store.SmallDisk;
@@ -64,7 +65,7 @@ final class MessageJournalTest {
             assertTrue(control.isContentDecided());
             assertEquals(journal.chainHead(), reader.chainHead(1));
         }
-        Files.delete(folder.resolve(JournalControl.NAME));
+        Files.delete(folder.resolve(ControlMap.NAME));
         try (FrameJournal journal = frames.open(folder, false)) {
             final StoreException refused =
                     assertThrows(StoreException.class, () -> journal.declare(StreamContent.BYTES));
@@ -91,7 +92,7 @@ final class MessageJournalTest {
             messages.append(folder, journal, new int[16]);
             Segment.create(
                             folder,
-                            journal.control(),
+                            journal.control().file,
                             NumberedFrames.header().at(16, journal.chainHead()),
                             StoreFiles.PLAIN)
                     .close();
@@ -165,7 +166,7 @@ final class MessageJournalTest {
     @CsvSource({"false, false", "true, false", "true, true"})
     void shouldKeepTheContentIfAnOlderControlFileReturns(final boolean hasSeenDeclaration, final boolean checksHints)
             throws IOException {
-        final Path file = folder.resolve(JournalControl.NAME);
+        final Path file = folder.resolve(ControlMap.NAME);
         try (FrameJournal journal = create(SegmentFormat.PACKED_BYTES);
                 JournalControl source = JournalControl.open(folder)) {
             final byte[] older = Files.readAllBytes(file);

@@ -50,7 +50,7 @@ final class NumberedFrames {
             return journal;
         }
         journal.close();
-        JournalControl.create(directory, header, format, files).close();
+        ControlFile.create(directory, header, format, files).close();
         return FrameJournal.open(directory, kernels, SystemEpochClock.INSTANCE, isCopy, files);
     }
 

@@ -1,6 +1,5 @@
 package io.venation.journal.internal;
 
-import io.venation.journal.JournalControl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +51,7 @@ public final class Consumers {
     }
 
     /** Returns whether a consumer is shared at this site. Its position can be damaged. */
-    public static boolean isShared(final Path directory, final JournalControl control, final String name)
+    public static boolean isShared(final Path directory, final JournalView control, final String name)
             throws IOException {
         final SharedFile file = new SharedFile(directory, control, name);
         if (isLocal(directory, name) || !file.exists()) {
@@ -63,7 +62,7 @@ public final class Consumers {
     }
 
     /** Returns whether a local consumer hides one that another site shares. */
-    public static boolean hidesShared(final Path directory, final JournalControl control, final String name)
+    public static boolean hidesShared(final Path directory, final JournalView control, final String name)
             throws IOException {
         final boolean hasBoth = isLocal(directory, name)
                 && Files.isReadable(directoryOf(directory, name).resolve(SharedFile.NAME));
@@ -72,7 +71,7 @@ public final class Consumers {
     }
 
     /** Returns the position of a consumer, or null if it is missing or damaged. A local one can lie beyond a fork. */
-    public static ReadPosition position(final Path directory, final JournalControl control, final String name)
+    public static ReadPosition position(final Path directory, final JournalView control, final String name)
             throws IOException {
         if (isLocal(directory, name)) {
             return new ConsumerFile(

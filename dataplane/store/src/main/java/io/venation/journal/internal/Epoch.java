@@ -1,7 +1,5 @@
 package io.venation.journal.internal;
 
-import io.venation.journal.JournalControl;
-import io.venation.journal.TakeOver;
 import io.venation.receipt.Digest;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -49,14 +47,13 @@ public record Epoch(UUID id, UUID parent, long number, long sequence, Digest cha
     }
 
     /** Returns a successor that begins at a position. */
-    public Epoch next(
-            final UUID nextId, final JournalControl.Position start, final long nextNumber, final Cause nextCause) {
+    public Epoch next(final UUID nextId, final ChainPosition start, final long nextNumber, final Cause nextCause) {
         return new Epoch(nextId, id, number + 1, start.sequence(), start.chainHead(), nextNumber, nextCause);
     }
 
-    /** Returns the record that earlier releases know. */
-    public TakeOver takeOver() {
-        return new TakeOver(id, sequence, chainHead);
+    /** Returns the position of its first frame. */
+    public ChainPosition start() {
+        return new ChainPosition(sequence, chainHead);
     }
 
     /** Returns the number and the start of the id, for users. */
@@ -69,7 +66,7 @@ public record Epoch(UUID id, UUID parent, long number, long sequence, Digest cha
         Fields.writeId(out, id);
         Fields.writeId(out, parent);
         out.writeLong(number);
-        Fields.writePosition(out, new JournalControl.Position(sequence, chainHead));
+        Fields.writePosition(out, start());
         out.writeLong(firstNumber);
         out.writeByte(cause.code);
     }
@@ -79,7 +76,7 @@ public record Epoch(UUID id, UUID parent, long number, long sequence, Digest cha
         final UUID id = Fields.readId(in);
         final UUID parent = Fields.readId(in);
         final long number = Fields.readCount(in, Long.MAX_VALUE / 2);
-        final JournalControl.Position start = Fields.readPosition(in);
+        final ChainPosition start = Fields.readPosition(in);
         return new Epoch(
                 id,
                 parent,

@@ -1,6 +1,5 @@
 package io.venation.journal.internal;
 
-import io.venation.journal.JournalControl;
 import io.venation.journal.SegmentHeader;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
@@ -66,16 +65,16 @@ public final class Fields {
         return names;
     }
 
-    public static void writePosition(final DataOutput out, final JournalControl.Position position) throws IOException {
+    public static void writePosition(final DataOutput out, final ChainPosition position) throws IOException {
         out.writeLong(position.sequence());
         out.write(position.chainHead().toBytes());
     }
 
-    public static JournalControl.Position readPosition(final DataInput in) throws IOException {
+    public static ChainPosition readPosition(final DataInput in) throws IOException {
         final long sequence = readCount(in, SEQUENCE_LIMIT);
         final byte[] head = new byte[ReceiptLayout.DIGEST_LENGTH];
         in.readFully(head);
-        return new JournalControl.Position(sequence, Digest.read(head, 0));
+        return new ChainPosition(sequence, Digest.read(head, 0));
     }
 
     /** Reads an i64, and throws unless it is between 0 and a limit. */

@@ -1,8 +1,8 @@
 package io.venation.journal.internal;
 
-import io.venation.journal.JournalControl;
+import io.venation.frame.Relation;
 import io.venation.journal.SegmentHeader;
-import io.venation.journal.TakeOver;
+import io.venation.receipt.Digest;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -55,14 +55,10 @@ public record Lineage(List<Epoch> epochs) {
     }
 
     /** Adds the record of an earlier release, unless it is known. Its first message is unknown, so all count as changed. */
-    public Lineage with(final TakeOver takeOver) {
-        return contains(takeOver.id())
+    public Lineage withTakeOver(final UUID id, final long sequence, final Digest chainHead) {
+        return contains(id)
                 ? this
-                : with(last().next(
-                                takeOver.id(),
-                                new JournalControl.Position(takeOver.sequence(), takeOver.chainHead()),
-                                0,
-                                Epoch.Cause.OLD_TAKE_OVER));
+                : with(last().next(id, new ChainPosition(sequence, chainHead), 0, Epoch.Cause.OLD_TAKE_OVER));
     }
 
     public Relation relationOf(final Lineage other) {

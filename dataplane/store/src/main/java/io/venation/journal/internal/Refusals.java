@@ -1,6 +1,5 @@
 package io.venation.journal.internal;
 
-import io.venation.journal.FrameJournal;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,7 +15,7 @@ public final class Refusals {
     public static StoreException noJournal(final Path directory) throws IOException {
         return new StoreException(
                 directory,
-                FrameJournal.hasWriter(directory.resolve(SERVICE))
+                JournalLock.hasWriter(directory.resolve(SERVICE))
                         ? "has no stream yet. Wait until its `venation link run` has fetched it from a peer, or has created it with --create"
                         : "contains no journal. Check the path. To copy a stream from another site, start `venation link run`."
                                 + " To begin a new stream: venation link write " + directory);

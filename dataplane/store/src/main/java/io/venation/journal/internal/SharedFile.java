@@ -1,7 +1,6 @@
 package io.venation.journal.internal;
 
 import io.venation.internal.SystemLock;
-import io.venation.journal.JournalControl;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
 import java.io.DataInputStream;
@@ -50,11 +49,11 @@ public final class SharedFile {
     private record Page(long number, long siteId, SharedPosition position) {}
 
     private final Path directory;
-    private final JournalControl control;
+    private final JournalView control;
     private final String name;
     private final Path own;
 
-    public SharedFile(final Path directory, final JournalControl control, final String name) {
+    public SharedFile(final Path directory, final JournalView control, final String name) {
         this.directory = directory;
         this.control = control;
         this.name = name;

@@ -1,13 +1,13 @@
 package io.venation.journal.internal;
 
 import io.venation.journal.JournalControl;
-import io.venation.journal.RetentionHold;
 import io.venation.journal.SegmentHeader;
 import io.venation.receipt.Suite;
 import java.io.DataInputStream;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.UUID;
@@ -36,6 +36,13 @@ public final class SiteState {
      */
     public record Request(UUID id, boolean isForced, String answer) {}
 
+    /** Contains the values of a {@code RetentionHold}. */
+    public record Hold(List<String> sites, List<String> consumers, long bytes) {
+        public boolean isEmpty() {
+            return sites.isEmpty() && consumers.isEmpty();
+        }
+    }
+
     /** Number of the last write; 0 if the state is derived from the files of an earlier release. */
     public long commit;
 
@@ -56,7 +63,7 @@ public final class SiteState {
     public long first;
 
     /** The frames before this position were durable here. The control file usually knows a later one. */
-    public JournalControl.Position end;
+    public ChainPosition end;
 
     /** Whether the frames contain messages. It counts only if the control file is damaged, because an earlier release does not set it. */
     public boolean hasMessages;
@@ -67,7 +74,7 @@ public final class SiteState {
     /** See {@link JournalControl#requireSites}. */
     public int requiredSites;
 
-    public RetentionHold hold = RetentionHold.NONE;
+    public Hold hold = new Hold(List.of(), List.of(), Long.MAX_VALUE);
 
     /** The {@link Watermark} of this epoch is not below this frame. */
     public long watermark;
@@ -86,7 +93,7 @@ public final class SiteState {
         role = Role.of(isCopy, null, null, null);
         lineage = Lineage.of(header.streamId());
         first = header.firstSequence();
-        end = new JournalControl.Position(header.firstSequence(), header.chainHead());
+        end = new ChainPosition(header.firstSequence(), header.chainHead());
     }
 
     public Role role() {
@@ -150,7 +157,7 @@ public final class SiteState {
         Fields.writeId(out, header.streamId());
         out.writeByte(header.suite().toByte());
         out.writeInt(header.segmentFrames());
-        Fields.writePosition(out, new JournalControl.Position(header.firstSequence(), header.chainHead()));
+        Fields.writePosition(out, new ChainPosition(header.firstSequence(), header.chainHead()));
         out.writeBoolean(role.isCopy());
         out.writeByte(requiredSites);
         out.writeLong(first);
@@ -193,7 +200,7 @@ public final class SiteState {
         final UUID streamId = Fields.readId(in);
         final Suite suite = Suite.ofByte(in.readUnsignedByte());
         final int segmentFrames = in.readInt();
-        final JournalControl.Position start = Fields.readPosition(in);
+        final ChainPosition start = Fields.readPosition(in);
         state.header = new SegmentHeader(streamId, suite, segmentFrames, start.sequence(), start.chainHead());
         final boolean isCopy = in.readBoolean();
         state.requiredSites = in.readByte();
@@ -212,7 +219,7 @@ public final class SiteState {
             state.departures.put(Fields.readId(in), new Departure(in.readLong(), in.readBoolean()));
         }
         state.history = in.readNBytes(in.readInt());
-        state.hold = new RetentionHold(Fields.readNames(in), Fields.readNames(in), in.readLong());
+        state.hold = new Hold(Fields.readNames(in), Fields.readNames(in), in.readLong());
         state.watermark = in.available() > 0 ? in.readLong() : 0;
         return state;
     }

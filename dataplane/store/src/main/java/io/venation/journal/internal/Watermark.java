@@ -1,6 +1,5 @@
 package io.venation.journal.internal;
 
-import io.venation.journal.JournalControl;
 import java.util.UUID;
 
 /**
@@ -16,13 +15,13 @@ public final class Watermark {
     private Watermark() {}
 
     /** Returns the sequence of the first frame above the watermark. */
-    public static long of(final JournalControl control) {
+    public static long of(final JournalView control) {
         final long durable = control.durable(); // first, because a later writer can require more sites
         return Math.min(durable, limit(control, control.state()));
     }
 
     /** Returns what a source tells its sinks. If one other site is enough, each sink is that site. */
-    public static long toAnnounce(final JournalControl control) {
+    public static long toAnnounce(final JournalView control) {
         final SiteState state = control.state();
         return hasOwnSites(state) && state.requiredSites <= 1 ? ALL : limit(control, state);
     }
@@ -31,7 +30,7 @@ public final class Watermark {
      * Returns the first frame for which a writer can still wait. A site counts only if it has received all frames from there on.
      * An original that is alone still has writers that wait.
      */
-    public static long firstAwaited(final JournalControl control) {
+    public static long firstAwaited(final JournalView control) {
         final SiteState state = control.state();
         if (!hasOwnSites(state)) {
             return ALL;
@@ -47,7 +46,7 @@ public final class Watermark {
         return !state.role().isCopy() || state.role().grant() != null;
     }
 
-    private static long limit(final JournalControl control, final SiteState state) {
+    private static long limit(final JournalView control, final SiteState state) {
         final UUID epochId = state.epoch().id();
         final long confirmed;
         if (hasOwnSites(state)) {
@@ -61,7 +60,7 @@ public final class Watermark {
     }
 
     /** Stores at a copy what its source has announced in an epoch. The watermark does not fall. */
-    public static void onAnnounced(final JournalControl control, final long sequence, final UUID epochId) {
+    public static void onAnnounced(final JournalView control, final long sequence, final UUID epochId) {
         control.set(Gauge.SOURCE_WATERMARK, pack(Math.min(Math.max(sequence, of(control)), ALL), epochId));
     }
 

@@ -115,7 +115,7 @@ final class Handover {
             journal.control().update(state -> {
                 state.apply(new Role.Grant(asker.name(), grant));
                 if (grant.equals(state.role().grant())) {
-                    state.end = new JournalControl.Position(grant.sequence(), grant.chainHead());
+                    state.end = grant.start();
                 }
             });
             isStopping = false;

@@ -9,6 +9,7 @@ import io.venation.journal.JournalGap;
 import io.venation.journal.JournalReader;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Fields;
 import io.venation.journal.internal.Lineage;
@@ -166,7 +167,7 @@ final class Comparison implements AutoCloseable {
         final long end = Math.min(request.next(), peer.vouchedEnd(request.site()));
         final Digest head = end == request.next() ? request.chainHead() : request.vouchedHead();
         if (end > control.durable() && end <= Fields.SEQUENCE_LIMIT && !head.equals(SegmentHeader.NO_HEAD)) {
-            stream.expectFrames(new JournalControl.Position(end, head), request.hasMessages());
+            stream.expectFrames(new ChainPosition(end, head), request.hasMessages());
         }
     }
 

@@ -13,6 +13,7 @@ import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
 import io.venation.journal.StreamContent;
 import io.venation.journal.UnprovenReceipts;
+import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.LinkSource;
@@ -200,7 +201,7 @@ public final class SourceStream implements AutoCloseable {
     }
 
     /** Notes that this original has had frames that it has lost. The writer stops until they are back. */
-    void expectFrames(final JournalControl.Position end, final boolean hasMessages) throws IOException {
+    void expectFrames(final ChainPosition end, final boolean hasMessages) throws IOException {
         control.force(); // the alert keeps the repair from trusting that end
         control.update(state -> {
             state.end = end.sequence() > state.end.sequence() ? end : state.end;

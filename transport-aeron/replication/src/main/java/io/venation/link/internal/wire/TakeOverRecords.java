@@ -55,7 +55,7 @@ public final class TakeOverRecords {
     Lineage lineage(final UUID streamId) {
         Lineage lineage = Lineage.of(streamId);
         for (final TakeOver takeOver : seen) {
-            lineage = lineage.with(takeOver);
+            lineage = lineage.withTakeOver(takeOver.id(), takeOver.sequence(), takeOver.chainHead());
         }
         return lineage;
     }

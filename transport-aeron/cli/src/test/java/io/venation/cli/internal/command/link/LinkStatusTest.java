@@ -11,6 +11,7 @@ import io.venation.cli.internal.text.StatusJson;
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.Role;
@@ -119,8 +120,13 @@ final class LinkStatusTest {
     }
 
     static void fence(final JournalControl control) throws IOException {
-        control.update(state -> state.apply(new Role.Fence(state.lineage.with(
-                state.epoch().next(UUID.randomUUID(), control.durablePosition(), 1, Epoch.Cause.TAKE_OVER)))));
+        control.update(state -> state.apply(new Role.Fence(state.lineage.with(state.epoch()
+                .next(
+                        UUID.randomUUID(),
+                        new ChainPosition(
+                                control.durable(), control.durablePosition().chainHead()),
+                        1,
+                        Epoch.Cause.TAKE_OVER)))));
     }
 
     @Test

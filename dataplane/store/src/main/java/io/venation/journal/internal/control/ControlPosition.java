@@ -1,6 +1,7 @@
-package io.venation.journal;
+package io.venation.journal.internal.control;
 
 import io.venation.frame.OffHeap;
+import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Fields;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
@@ -13,7 +14,7 @@ import java.lang.invoke.VarHandle;
  * it in its own memory, and reads it only there, so that damage to the file does not mislead it. Any thread. Allocates nothing, except
  * for a returned position.
  */
-final class ControlPosition {
+public final class ControlPosition {
     private static final int HEAD_OFFSET = Long.BYTES;
     private static final int SECOND_OFFSET = HEAD_OFFSET + ReceiptLayout.DIGEST_LENGTH;
     private static final int READ_ATTEMPTS = 1_000;
@@ -31,7 +32,7 @@ final class ControlPosition {
     }
 
     /** Returns the sequence. If the copies differ, the lower one counts: the writer is changing them, or the disk has changed one. */
-    long sequence() {
+    public long sequence() {
         final long known = own;
         if (known != SHARED) {
             return known;
@@ -43,16 +44,16 @@ final class ControlPosition {
     }
 
     /** Returns the copy that the writer sets last. Its lower half is a futex. */
-    long word() {
+    public long word() {
         return (long) LONG.getAcquire(memory, offset + SECOND_OFFSET);
     }
 
-    long wordAddress() {
+    public long wordAddress() {
         return memory.address() + offset + SECOND_OFFSET;
     }
 
     /** Copies the chain head. Returns the sequence, or -1 if the copies differ. */
-    long copy(final byte[] head) {
+    public long copy(final byte[] head) {
         if (own != SHARED) {
             synchronized (this) {
                 System.arraycopy(ownHead, 0, head, 0, ownHead.length);
@@ -68,19 +69,19 @@ final class ControlPosition {
     }
 
     /** Returns the position, or null if its copies stay different. */
-    JournalControl.Position get() {
+    public ChainPosition get() {
         final byte[] head = new byte[ReceiptLayout.DIGEST_LENGTH];
         for (int attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
             final long sequence = copy(head);
             if (sequence >= 0) {
-                return new JournalControl.Position(sequence, Digest.read(head, 0));
+                return new ChainPosition(sequence, Digest.read(head, 0));
             }
             Thread.onSpinWait();
         }
         return null;
     }
 
-    synchronized void set(final long sequence, final byte[] head) {
+    public synchronized void set(final long sequence, final byte[] head) {
         System.arraycopy(head, 0, ownHead, 0, ownHead.length);
         own = sequence;
         publish();
@@ -94,7 +95,7 @@ final class ControlPosition {
     }
 
     /** Writes the position again if the file has another one. */
-    synchronized void restore() {
+    public synchronized void restore() {
         boolean isSame = word() == own && (long) LONG.getAcquire(memory, offset) == own;
         for (int i = 0; i < ownHead.length; i++) {
             isSame &= memory.get(ValueLayout.JAVA_BYTE, offset + HEAD_OFFSET + i) == ownHead[i];
@@ -105,7 +106,7 @@ final class ControlPosition {
     }
 
     /** Returns whether another writer has moved the position beyond the own one. */
-    boolean isOvertaken() {
+    public boolean isOvertaken() {
         final long word = word();
         return word > own && word <= Fields.SEQUENCE_LIMIT && word == (long) LONG.getAcquire(memory, offset);
     }

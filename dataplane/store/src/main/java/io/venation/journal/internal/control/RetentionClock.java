@@ -1,9 +1,10 @@
-package io.venation.journal;
+package io.venation.journal.internal.control;
 
 import io.venation.codec.journal.JournalControlEncoder;
+import io.venation.journal.SegmentHeader;
 
 /** Keeps the time by which segments age, in the control file. Any thread of any process. */
-final class RetentionClock {
+public final class RetentionClock {
     private static final int POSITIONS_OFFSET = SegmentHeader.PAGE_LENGTH;
     private static final int RETENTION_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.retentionMsEncodingOffset();
     private static final int UPTIME_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.retentionUptimeMsEncodingOffset();
@@ -26,12 +27,8 @@ final class RetentionClock {
      * @param ageMs    for which segments must stay.
      * @return ms since 1970.
      */
-    static long advance(
-            final JournalControl control,
-            final long nowMs,
-            final long uptimeMs,
-            final long oldestMs,
-            final long ageMs) {
+    public static long advance(
+            final ControlMap control, final long nowMs, final long uptimeMs, final long oldestMs, final long ageMs) {
         // Another process can advance the time meanwhile. With this order of reads and writes, the error is at most the
         // duration of this call.
         final long lastMs = control.get(RETENTION_OFFSET);

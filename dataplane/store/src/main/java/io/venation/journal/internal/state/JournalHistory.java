@@ -1,10 +1,15 @@
-package io.venation.journal;
+package io.venation.journal.internal.state;
 
 import io.venation.codec.journal.HistoryEntryDecoder;
 import io.venation.codec.journal.HistoryEntryEncoder;
 import io.venation.codec.journal.HistoryKind;
+import io.venation.journal.SegmentHeader;
+import io.venation.journal.internal.ChainPosition;
+import io.venation.journal.internal.Epoch;
+import io.venation.journal.internal.JournalLock;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.control.ControlMap;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.store.StoreException;
@@ -29,21 +34,22 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Lists the take-overs and forks of a journal. Its state contains them. The file {@value #NAME} has a copy for earlier releases, in two
  * equal halves with a checksum each. One thread.
  */
-final class JournalHistory {
-    static final String NAME = "history";
+public final class JournalHistory {
+    public static final String NAME = "history";
 
     /** A source must not fill the disk with records. */
-    static final int TAKE_OVER_LIMIT = 1_024;
+    private static final int TAKE_OVER_LIMIT = 1_024;
 
     /** The first removed message of a fork that keeps all numbers, because it only records a gap. */
-    static final long NO_MESSAGE = Long.MAX_VALUE;
+    public static final long NO_MESSAGE = Long.MAX_VALUE;
 
     private static final int ENTRY_LENGTH = HistoryEntryEncoder.BLOCK_LENGTH;
     private static final int FILE_LIMIT = 16 << 20;
 
     private final List<Entry> entries = new ArrayList<>();
 
-    private record Entry(
+    /** A take-over or a fork. Only a fork has a generation and the number of a message. */
+    public record Entry(
             HistoryKind kind, UUID id, long sequence, Digest chainHead, long generation, long messageNumber) {
         boolean isTakeOver() {
             return kind == HistoryKind.TAKE_OVER;
@@ -52,22 +58,14 @@ final class JournalHistory {
 
     private JournalHistory() {}
 
-    static JournalHistory of(final SiteState state) {
+    public static JournalHistory of(final SiteState state) {
         final JournalHistory history = new JournalHistory();
         history.decode(state.history);
         return history;
     }
 
-    /** Reads the history of a journal that need not be open. */
-    static JournalHistory read(final Path directory) throws IOException {
-        try (JournalControl control = JournalControl.openOrNull(directory)) {
-            final SiteState state = control == null ? StateFiles.read(directory) : control.state();
-            return state == null ? readFile(directory) : of(state);
-        }
-    }
-
     /** Reads the file, which is all that a journal of an earlier release has. A journal without one has an empty history. */
-    static JournalHistory readFile(final Path directory) throws IOException {
+    public static JournalHistory readFile(final Path directory) throws IOException {
         final JournalHistory history = new JournalHistory();
         if (!history.decodeFile(fileBytes(directory))) {
             throw new StoreException(
@@ -156,11 +154,11 @@ final class JournalHistory {
     }
 
     /** Replaces the file if it differs. On a full disk, a later call does that. */
-    void mirror(final Path directory, final JournalControl control, final StoreFiles files) throws IOException {
+    void mirror(final Path directory, final ControlMap control, final StoreFiles files) throws IOException {
         try {
             if (!isMirrored(directory)) {
                 files.replace(directory.resolve(NAME), ByteBuffer.wrap(file()));
-                JournalDirectory.keepOwner(directory.resolve(NAME));
+                JournalLock.keepOwner(directory.resolve(NAME));
                 control.onTakeOversChanged();
             }
         } catch (final IOException e) {
@@ -176,18 +174,16 @@ final class JournalHistory {
         return (int) crc.getValue();
     }
 
-    List<TakeOver> takeOvers() {
+    public List<Entry> takeOvers() {
         return entries.stream()
                 .filter(Entry::isTakeOver)
-                .map(entry -> new TakeOver(entry.id, entry.sequence, entry.chainHead))
-                .sorted(Comparator.comparingLong(TakeOver::sequence))
+                .sorted(Comparator.comparingLong(Entry::sequence))
                 .toList();
     }
 
-    List<JournalFork> forks() {
+    public List<Entry> forks() {
         return forkEntries().stream()
                 .filter(entry -> entry.messageNumber != NO_MESSAGE)
-                .map(entry -> new JournalFork(entry.generation, entry.sequence, entry.messageNumber, entry.id))
                 .toList();
     }
 
@@ -196,61 +192,49 @@ final class JournalHistory {
     }
 
     /** Returns the generation of the last fork, or 0. */
-    long generation() {
+    public long generation() {
         final List<Entry> forks = forkEntries();
         return forks.isEmpty() ? 0 : forks.getLast().generation;
     }
 
     /** Returns the position of the last fork, which must exist. */
-    JournalControl.Position lastFork() {
+    public ChainPosition lastFork() {
         final Entry fork = forkEntries().getLast();
-        return new JournalControl.Position(fork.sequence, fork.chainHead);
+        return new ChainPosition(fork.sequence, fork.chainHead);
     }
 
     /** Returns whether the journal follows a take-over, or has followed it before a rewind. */
-    boolean hasFollowed(final TakeOver takeOver) {
-        return entries.stream().anyMatch(entry -> entry.id.equals(takeOver.id()));
+    public boolean hasFollowed(final UUID takeOverId) {
+        return entries.stream().anyMatch(entry -> entry.id.equals(takeOverId));
     }
 
-    /** Adds a take-over. Returns false if it is there already. */
-    boolean add(final TakeOver takeOver) {
+    /** Adds a take-over, unless it is there already. */
+    private void add(final Epoch takeOver) {
         final List<Entry> known = entries.stream().filter(Entry::isTakeOver).toList();
         if (known.stream().anyMatch(entry -> entry.id.equals(takeOver.id()))) {
-            return false;
+            return;
         }
         if (known.size() >= TAKE_OVER_LIMIT) {
             entries.remove(known.getFirst());
         }
         entries.add(new Entry(HistoryKind.TAKE_OVER, takeOver.id(), takeOver.sequence(), takeOver.chainHead(), 0, 0));
-        return true;
     }
 
     /** Adds a fork, and abandons the take-overs whose frames it removes. */
-    void add(final JournalFork fork, final Digest chainHead) {
+    private void add(final Entry fork) {
         entries.replaceAll(entry -> entry.isTakeOver() && entry.sequence >= fork.sequence()
                 ? new Entry(HistoryKind.ABANDONED, entry.id, entry.sequence, entry.chainHead, 0, 0)
                 : entry);
-        entries.add(new Entry(
-                HistoryKind.FORK,
-                fork.takeOverId(),
-                fork.sequence(),
-                chainHead,
-                fork.generation(),
-                fork.messageNumber()));
+        entries.add(fork);
     }
 
     /** Moves a state to another lineage, and records its new epochs and the fork, which can be null. */
-    static void enter(
-            final SiteState state,
-            final Lineage lineage,
-            final boolean leads,
-            final JournalFork fork,
-            final Digest chainHead) {
+    public static void enter(final SiteState state, final Lineage lineage, final boolean leads, final Entry fork) {
         final JournalHistory history = of(state);
         long removed = Long.MAX_VALUE;
         if (fork != null) {
-            history.add(fork, chainHead);
-            state.end = new JournalControl.Position(fork.sequence(), chainHead);
+            history.add(fork);
+            state.end = new ChainPosition(fork.sequence(), fork.chainHead());
             removed = fork.messageNumber() < 0 ? fork.sequence() : fork.messageNumber();
         }
         history.entries.replaceAll(entry -> entry.isTakeOver()
@@ -259,7 +243,7 @@ final class JournalHistory {
                         && entry.sequence >= lineage.epochs().getFirst().sequence()
                 ? new Entry(HistoryKind.ABANDONED, entry.id, entry.sequence, entry.chainHead, 0, 0)
                 : entry);
-        lineage.epochs().stream().filter(epoch -> epoch.number() > 0).forEach(epoch -> history.add(epoch.takeOver()));
+        lineage.epochs().stream().filter(epoch -> epoch.number() > 0).forEach(history::add);
         state.history = history.encode();
         state.enter(lineage, leads, removed);
     }

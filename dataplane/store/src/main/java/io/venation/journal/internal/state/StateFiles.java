@@ -1,6 +1,8 @@
-package io.venation.journal;
+package io.venation.journal.internal.state;
 
+import io.venation.journal.SegmentHeader;
 import io.venation.journal.internal.Fields;
+import io.venation.journal.internal.JournalLock;
 import io.venation.journal.internal.SiteState;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
@@ -27,8 +29,8 @@ import org.agrona.BitUtil;
  *
  * <p>The checksum covers the version, and the bytes from the length to the end of the state. Any thread.
  */
-final class StateFiles {
-    static final List<String> NAMES = List.of("state-0", "state-1");
+public final class StateFiles {
+    public static final List<String> NAMES = List.of("state-0", "state-1");
 
     private static final byte[] MAGIC = "VENSITE".getBytes(StandardCharsets.US_ASCII);
     private static final int VERSION = 1;
@@ -41,7 +43,7 @@ final class StateFiles {
     private StateFiles() {}
 
     /** Returns the latest state, or null if both files are missing or damaged. It is settled if both have it. */
-    static SiteState read(final Path directory) throws IOException {
+    public static SiteState read(final Path directory) throws IOException {
         final SiteState first = readFile(directory.resolve(NAMES.get(0)));
         final SiteState second = readFile(directory.resolve(NAMES.get(1)));
         if (first == null || second == null) {
@@ -81,7 +83,7 @@ final class StateFiles {
     }
 
     /** Makes a state durable in both files. The caller has the lock of the control file. */
-    static void write(final Path directory, final SiteState state, final StoreFiles files) throws IOException {
+    public static void write(final Path directory, final SiteState state, final StoreFiles files) throws IOException {
         final byte[] content = Fields.encode(state::write);
         final ByteBuffer bytes = ByteBuffer.allocate(
                         BitUtil.align(STATE_OFFSET + content.length, SegmentHeader.PAGE_LENGTH))
@@ -103,7 +105,7 @@ final class StateFiles {
                 files.force(path, file);
             }
             if (!state.isSettled) { // the file can be new
-                JournalDirectory.keepOwner(path);
+                JournalLock.keepOwner(path);
                 files.forceDirectory(directory);
             }
         }

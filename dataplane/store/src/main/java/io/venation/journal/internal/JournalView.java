@@ -1,0 +1,32 @@
+package io.venation.journal.internal;
+
+import io.venation.journal.SegmentHeader;
+import java.io.IOException;
+import java.util.UUID;
+
+/** Gives peers, consumers and the watermark an open journal without its recovery. {@code JournalControl} documents the methods. */
+public interface JournalView {
+    SegmentHeader header();
+
+    SiteState state();
+
+    SiteState reloadState() throws IOException;
+
+    long generation();
+
+    long written();
+
+    long durable();
+
+    long replicated(int count, UUID epochId);
+
+    long get(Gauge gauge);
+
+    void set(Gauge gauge, long value);
+
+    void add(Gauge gauge, long count);
+
+    boolean isWritable();
+
+    void requireInPlace() throws IOException;
+}

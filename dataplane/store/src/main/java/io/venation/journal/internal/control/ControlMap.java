@@ -1,0 +1,278 @@
+package io.venation.journal.internal.control;
+
+import io.venation.codec.journal.JournalControlEncoder;
+import io.venation.codec.journal.PeerEntryEncoder;
+import io.venation.internal.SystemLock;
+import io.venation.journal.SegmentHeader;
+import io.venation.journal.StreamContent;
+import io.venation.journal.internal.DiskMonitors;
+import io.venation.journal.internal.SiteState;
+import io.venation.nativehash.internal.Futex;
+import io.venation.store.StoreFiles;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.VarHandle;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Maps the control file, and reads and writes its hints. The file has its full length from the start, so a full disk cannot interrupt a
+ * write to it. Any thread.
+ *
+ * <pre>
+ *   0          4,096         8,192                 40,960                                  565,248
+ *   +----------+-------------+---------------------+---------------------------------------+
+ *   |  header  |  positions  |  64 peers of 512    |  time of each of the last 65,536      |
+ *   |          |             |  bytes              |  frames, u64, ms since 1970           |
+ *   +----------+-------------+---------------------+---------------------------------------+
+ * </pre>
+ */
+public final class ControlMap implements AutoCloseable {
+    public static final String NAME = "control";
+    public static final int PEER_LIMIT = 64;
+    public static final long NOT_DAMAGED = -1;
+
+    private static final int POSITIONS_OFFSET = SegmentHeader.PAGE_LENGTH;
+    private static final int FIRST_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.firstSequenceEncodingOffset();
+    private static final int DAMAGED_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.damagedSequenceEncodingOffset();
+    private static final int DAMAGED_AGAIN_OFFSET =
+            POSITIONS_OFFSET + JournalControlEncoder.damagedAgainEncodingOffset();
+    private static final int WRITTEN_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.writtenBeforeEncodingOffset();
+    private static final int DURABLE_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.durableBeforeEncodingOffset();
+    private static final int IS_COPY_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.isCopyEncodingOffset();
+    public static final int REFUSED_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.refusedDatagramsEncodingOffset();
+    private static final int REQUIRED_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.requiredSitesEncodingOffset();
+
+    public static final int MESSAGES_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.hasMessagesEncodingOffset();
+    private static final int REWINDING_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.isRewindingEncodingOffset();
+    private static final int GENERATION_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.generationEncodingOffset();
+    private static final int TAKE_OVERS_OFFSET =
+            POSITIONS_OFFSET + JournalControlEncoder.takeOverChangesEncodingOffset();
+    private static final int FILES_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.fileChangesEncodingOffset();
+
+    private static final int STAMP_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.stampEncodingOffset();
+    private static final int STAMP_CHECK_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.stampCheckEncodingOffset();
+
+    public static final int PEERS_OFFSET = 8_192;
+    private static final int TIMES_OFFSET = PEERS_OFFSET + PEER_LIMIT * PeerEntryEncoder.BLOCK_LENGTH;
+    public static final int TIME_COUNT = 65_536;
+    public static final int LENGTH = TIMES_OFFSET + TIME_COUNT * Long.BYTES;
+
+    /** Value of a field that is true. Most of its bits decide, because a disk can change one. */
+    public static final long ALL_BITS = -1;
+
+    /** Without a futex, a thread sleeps for this part of its timeout. */
+    private static final int POLL_DIVISOR = 16;
+
+    private static final VarHandle LONG = ValueLayout.JAVA_LONG.varHandle();
+
+    /** Open the file only with its monitor. A POSIX lock excludes no other thread, and ends if any thread closes the file. */
+    public static final DiskMonitors MONITORS = new DiskMonitors();
+
+    /** Runs with the lock of the file. */
+    @FunctionalInterface
+    public interface Change<T> {
+        T apply() throws IOException;
+    }
+
+    public final MemorySegment memory;
+    public final ControlPosition written;
+    public final ControlPosition durable;
+    private final Arena arena = Arena.ofShared();
+    private final Path directory;
+    private final Object fileKey;
+
+    public ControlMap(final Path directory, final FileChannel channel, final FileChannel.MapMode mode)
+            throws IOException {
+        this.directory = directory;
+        fileKey = StoreFiles.fileKey(directory.resolve(NAME));
+        memory = channel.map(mode, 0, LENGTH, arena);
+        written = new ControlPosition(memory, WRITTEN_OFFSET);
+        durable = new ControlPosition(memory, DURABLE_OFFSET);
+    }
+
+    /** Excludes the changes of all other threads and processes. */
+    public <T> T locked(final Change<T> change) throws IOException {
+        synchronized (MONITORS.of(directory)) {
+            try (FileChannel file = StoreFiles.open(directory.resolve(NAME), StandardOpenOption.WRITE);
+                    SystemLock _ = SystemLock.take(file)) {
+                return change.apply();
+            }
+        }
+    }
+
+    public void requireInPlace() throws IOException {
+        StoreFiles.requireInPlace(directory.resolve(NAME), fileKey);
+    }
+
+    /** Returns whether the hints agree with a state. */
+    public boolean describes(final SiteState state) {
+        return stamp() == state.commit && roleHint() == roleHint(state) && firstHint() == state.first;
+    }
+
+    private static long roleHint(final SiteState state) {
+        return !state.role().leads() ? ALL_BITS : 0;
+    }
+
+    /** Sets the hints for a state that is durable. */
+    public void describe(final SiteState state) {
+        set(IS_COPY_OFFSET, roleHint(state));
+        set(FIRST_OFFSET, state.first);
+        stamp(state.commit);
+    }
+
+    /** Returns the commit of the state that the hints describe, or 0 if it is unknown. */
+    public long stamp() {
+        final long stamp = get(STAMP_OFFSET);
+        return stamp == ~get(STAMP_CHECK_OFFSET) ? Math.max(0, stamp) : 0;
+    }
+
+    public void stamp(final long commit) {
+        set(STAMP_OFFSET, commit);
+        set(STAMP_CHECK_OFFSET, ~commit);
+    }
+
+    public long roleHint() {
+        return get(IS_COPY_OFFSET);
+    }
+
+    public boolean hintsCopy() {
+        return isSet(IS_COPY_OFFSET);
+    }
+
+    public long firstHint() {
+        return get(FIRST_OFFSET);
+    }
+
+    public void firstHint(final long sequence) {
+        set(FIRST_OFFSET, sequence);
+    }
+
+    public int requiredSitesHint() {
+        final long count = get(REQUIRED_OFFSET);
+        return count < 0 || count > PEER_LIMIT ? 0 : (int) count;
+    }
+
+    public void requiredSitesHint(final int count) {
+        set(REQUIRED_OFFSET, count);
+    }
+
+    public boolean hintsMessages() {
+        return isSet(MESSAGES_OFFSET);
+    }
+
+    public void content(final StreamContent content) {
+        set(MESSAGES_OFFSET, content == StreamContent.MESSAGES ? ALL_BITS : 0);
+    }
+
+    public long generationHint() {
+        final long first = get(GENERATION_OFFSET);
+        final long second = get(GENERATION_OFFSET + (long) Long.BYTES);
+        final long third = get(GENERATION_OFFSET + 2L * Long.BYTES);
+        return (first & second) | (first & third) | (second & third); // the disk can change one copy
+    }
+
+    public void generation(final long generation) {
+        for (long copy = 0; copy < 3; copy++) {
+            set(GENERATION_OFFSET + copy * Long.BYTES, generation);
+        }
+    }
+
+    public long takeOverChanges() {
+        return get(TAKE_OVERS_OFFSET);
+    }
+
+    public void onTakeOversChanged() {
+        set(TAKE_OVERS_OFFSET, takeOverChanges() + 1);
+    }
+
+    /** Returns a number that changes after the writer has removed segments or frames that it will write anew. */
+    public long fileChanges() {
+        return get(FILES_OFFSET);
+    }
+
+    public void onFilesReplaced() {
+        set(FILES_OFFSET, fileChanges() + 1);
+    }
+
+    public boolean isRewinding() {
+        return isSet(REWINDING_OFFSET);
+    }
+
+    public void isRewinding(final boolean isRewinding) {
+        set(REWINDING_OFFSET, isRewinding ? ALL_BITS : 0);
+    }
+
+    public long damaged() {
+        final long damaged = get(DAMAGED_OFFSET);
+        return damaged == get(DAMAGED_AGAIN_OFFSET) ? damaged - 1 : NOT_DAMAGED;
+    }
+
+    public void damaged(final long sequence) {
+        if (isWritable()) {
+            set(DAMAGED_OFFSET, sequence + 1);
+            set(DAMAGED_AGAIN_OFFSET, sequence + 1);
+        }
+    }
+
+    public boolean isWritable() {
+        return !memory.isReadOnly();
+    }
+
+    public void timeMs(final long sequence, final long timeMs) {
+        set(timeOffset(sequence), timeMs);
+    }
+
+    public long timeMs(final long sequence) {
+        return get(timeOffset(sequence));
+    }
+
+    private static long timeOffset(final long sequence) {
+        return TIMES_OFFSET + sequence % TIME_COUNT * Long.BYTES;
+    }
+
+    public void force(final StoreFiles files) throws IOException {
+        final Path path = directory.resolve(NAME);
+        synchronized (MONITORS.of(directory)) {
+            try (FileChannel file = StoreFiles.open(path, StandardOpenOption.WRITE)) {
+                set(FILES_OFFSET, fileChanges()); // after a failed force, the system treats the page as clean
+                files.force(path, file);
+            }
+        }
+    }
+
+    private boolean isSet(final long offset) {
+        return Long.bitCount(get(offset)) > Long.SIZE / 2;
+    }
+
+    public long get(final long offset) {
+        return (long) LONG.getAcquire(memory, offset);
+    }
+
+    public void set(final long offset, final long value) {
+        LONG.setRelease(memory, offset, value);
+    }
+
+    public void add(final long offset, final long count) {
+        LONG.getAndAdd(memory, offset, count);
+    }
+
+    public static void await(final long address, final long word, final long timeoutNs) {
+        if (!Futex.await(address, (int) word, timeoutNs)) {
+            LockSupport.parkNanos(timeoutNs / POLL_DIVISOR);
+        }
+    }
+
+    @Override
+    public void close() {
+        synchronized (arena) {
+            if (arena.scope().isAlive()) {
+                arena.close();
+            }
+        }
+    }
+}
