@@ -278,7 +278,7 @@ final class BoundariesTest {
 
     @Test
     void shouldKeepEachCycleOfClassesInsideOnePart() throws Exception {
-        final Pattern part = Pattern.compile("io/venation/(aeron|file|journal)/([a-z]+/)*[A-Z]\\w*");
+        final Pattern part = Pattern.compile("io/venation/(aeron|file|journal|link)/([a-z]+/)*[A-Z]\\w*");
         final Map<String, Set<String>> uses = new TreeMap<>();
         for (final Class<?> anchor : List.of(LatticeFrame.class, LatticePlane.class)) {
             for (final ClassModel model : classes(anchor)) {

@@ -6,6 +6,7 @@ import io.venation.journal.Retention;
 import io.venation.link.internal.aeron.SessionChannel;
 import io.venation.link.internal.aeron.Threads;
 import io.venation.link.internal.sink.Sink;
+import io.venation.link.internal.sink.SinkStream;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.session.Protocol;
 import io.venation.session.SessionContext;
@@ -77,6 +78,18 @@ public final class LinkSink implements Agent, AutoCloseable {
                         "the name of a stream must have at most " + LinkProtocol.TEXT_LIMIT + " bytes");
             }
         }
+
+        SinkStream.Options flatten() {
+            return new SinkStream.Options(
+                    stream,
+                    rewinds,
+                    options.directory(),
+                    options.name(),
+                    options.restarts(),
+                    options.deduplicates(),
+                    options.retention(),
+                    options.log());
+        }
     }
 
     private final SessionContext context;
@@ -111,7 +124,10 @@ public final class LinkSink implements Agent, AutoCloseable {
     LinkSink(final SessionContext context, final Source source, final List<Copy> copies, final Protocol protocol)
             throws IOException {
         this.context = context;
-        sink = new Sink(Threads.environment(context), SessionChannel.dialer(context, protocol, source), copies);
+        sink = new Sink(
+                Threads.environment(context),
+                SessionChannel.dialer(context, protocol, source::endpoint),
+                copies.stream().map(Copy::flatten).toList());
         gate = new AgentGate(context.aeron(), sink::close);
     }
 

@@ -129,7 +129,7 @@ public final class LinkSite implements Agent, AutoCloseable {
                         .filter(peer -> !isOwnAddress(network, peer.getKey()))
                         .map(peer -> new Site.Peer(
                                 peer.getKey(),
-                                SessionChannel.dialer(context, LinkProtocol.SITE_PROTOCOL, peer.getValue())))
+                                SessionChannel.dialer(context, LinkProtocol.SITE_PROTOCOL, peer.getValue()::endpoint)))
                         .toList());
         try {
             server = new SourceServer(

@@ -9,6 +9,7 @@ import io.venation.journal.Retention;
 import io.venation.link.internal.aeron.SourceServer;
 import io.venation.link.internal.aeron.Threads;
 import io.venation.link.internal.source.Source;
+import io.venation.link.internal.source.SourceStream;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.session.Protocol;
 import io.venation.session.SessionContext;
@@ -84,7 +85,11 @@ public final class LinkSource implements Agent, AutoCloseable {
             final List<Options> options,
             final Protocol protocol)
             throws IOException {
-        source = new Source(Threads.environment(context), options);
+        source = new Source(
+                Threads.environment(context),
+                options.stream()
+                        .map(stream -> new SourceStream.Options(stream.directory(), stream.retention(), stream.log()))
+                        .toList());
         try {
             server = new SourceServer(
                     context,

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.agrona.concurrent.Agent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,7 +90,7 @@ class SinkWorkersTest extends LinkSites {
                         handOverCount,
                         real.processId()),
                 SessionChannel.dialer(context, sinkProtocol, () -> endpoint),
-                List.of(copies));
+                Stream.of(copies).map(LinkSink.Copy::flatten).toList());
     }
 
     private long usedCount(final String prefix) {

@@ -5,7 +5,7 @@ import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
-import io.venation.link.LinkSource;
+import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ public final class Gaps {
         return control.peers().stream()
                 .filter(site -> site.alert() == Alert.ROLLED_BACK)
                 .findFirst()
-                .map(site -> Alert.ROLLED_BACK.text(site.name(), LinkSource.streamName(directory)))
+                .map(site -> Alert.ROLLED_BACK.text(site.name(), LinkProtocol.streamName(directory)))
                 .orElse(null);
     }
 }

@@ -1,7 +1,7 @@
 package io.venation.link.internal.sim;
 
-import io.venation.link.LinkSink;
 import io.venation.link.internal.sink.Sink;
+import io.venation.link.internal.sink.SinkStream;
 import java.io.IOException;
 import java.util.List;
 
@@ -22,10 +22,9 @@ final class SinkProgram extends Program {
 
     @Override
     void open() throws IOException {
-        final LinkSink.Options options =
-                new LinkSink.Options(directory, host.name, restarts, world.chance(20), host.retention, this::log);
-        sink = own(new Sink(
-                env, world.network.dialer(this, source), List.of(new LinkSink.Copy(Host.STREAM, rewinds, options))));
+        final SinkStream.Options options = new SinkStream.Options(
+                Host.STREAM, rewinds, directory, host.name, restarts, world.chance(20), host.retention, this::log);
+        sink = own(new Sink(env, world.network.dialer(this, source), List.of(options)));
     }
 
     @Override

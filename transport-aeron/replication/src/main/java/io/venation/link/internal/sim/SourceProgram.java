@@ -1,7 +1,7 @@
 package io.venation.link.internal.sim;
 
-import io.venation.link.LinkSource;
 import io.venation.link.internal.source.Source;
+import io.venation.link.internal.source.SourceStream;
 import java.io.IOException;
 import java.util.List;
 
@@ -15,8 +15,7 @@ final class SourceProgram extends Program {
 
     @Override
     void open() throws IOException {
-        source = own(
-                new Source(env, List.of(new LinkSource.Options(directory, host.retention, 0, _ -> null, this::log))));
+        source = own(new Source(env, List.of(new SourceStream.Options(directory, host.retention, this::log))));
         world.network.listen(this, source::accept);
     }
 

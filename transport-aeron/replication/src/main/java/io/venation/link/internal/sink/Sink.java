@@ -62,17 +62,17 @@ public final class Sink implements AutoCloseable {
     private long checkCount;
 
     /** Opens the journals that exist. */
-    public Sink(final Environment env, final Channel.Dialer dialer, final List<LinkSink.Copy> copies)
+    public Sink(final Environment env, final Channel.Dialer dialer, final List<SinkStream.Options> copies)
             throws IOException {
         this(
                 env,
                 dialer,
                 null,
                 requireDistinct(copies).size() == 1,
-                copies.getFirst().options().log());
+                copies.getFirst().log());
         try {
-            for (final LinkSink.Copy copy : copies) {
-                scrub.add(copy.options().directory(), add(copy, isSole)::report);
+            for (final SinkStream.Options copy : copies) {
+                scrub.add(copy.directory(), add(copy, isSole)::report);
             }
         } catch (final IOException | RuntimeException e) {
             close();
@@ -106,7 +106,7 @@ public final class Sink implements AutoCloseable {
     }
 
     /** Starts to copy a stream. Unless it is alone, its events begin with its name. */
-    public SinkStream add(final LinkSink.Copy copy, final boolean isAlone) throws IOException {
+    public SinkStream add(final SinkStream.Options copy, final boolean isAlone) throws IOException {
         final SinkStream stream = new SinkStream(env, copy, disks, isAlone);
         copyCount++;
         stream.open();
@@ -146,10 +146,10 @@ public final class Sink implements AutoCloseable {
         retry.onProgress();
     }
 
-    private static List<LinkSink.Copy> requireDistinct(final List<LinkSink.Copy> copies) {
+    private static List<SinkStream.Options> requireDistinct(final List<SinkStream.Options> copies) {
         final Set<Path> directories = new HashSet<>();
-        for (final LinkSink.Copy copy : copies) {
-            final Path directory = copy.options().directory();
+        for (final SinkStream.Options copy : copies) {
+            final Path directory = copy.directory();
             if (copy.stream().isEmpty() && copies.size() > 1) {
                 throw new IllegalArgumentException(
                         directory + ": has no stream. With several directories, name the stream of each");
@@ -158,7 +158,8 @@ public final class Sink implements AutoCloseable {
                 throw new IllegalArgumentException(directory + ": is given twice. Give each stream its own directory");
             }
         }
-        LinkProtocol.requireStreams(copies.stream().map(LinkSink.Copy::stream).toList());
+        LinkProtocol.requireStreams(
+                copies.stream().map(SinkStream.Options::stream).toList());
         return copies;
     }
 

@@ -6,6 +6,7 @@ import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
+import io.venation.journal.Retention;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.UnprovenReceipts;
 import io.venation.journal.internal.Lineage;
@@ -29,15 +30,27 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.agrona.CloseHelper;
 
 /** One journal of a {@link LinkSink}, with the state that outlasts a connection. One thread: that of the sink. */
 public final class SinkStream implements AutoCloseable {
+    /** Names a stream to copy, as {@code LinkSink.Copy} and its options do. */
+    public record Options(
+            String stream,
+            boolean rewinds,
+            Path directory,
+            String name,
+            boolean restarts,
+            boolean deduplicates,
+            Retention retention,
+            Consumer<String> log) {}
+
     /** Name of the stream at the source; empty if the source chooses. */
     final String name;
 
-    final LinkSink.Options options;
+    final Options options;
     final Path directory;
     final Retry retry = new Retry(this::report);
 
@@ -92,14 +105,14 @@ public final class SinkStream implements AutoCloseable {
     /** Null unless a new connection would fail for the same reason. */
     private volatile Exception finalFailure;
 
-    SinkStream(final Environment env, final LinkSink.Copy copy, final Disks disks, final boolean isAlone) {
+    SinkStream(final Environment env, final Options options, final Disks disks, final boolean isAlone) {
         this.env = env;
         this.disks = disks;
-        name = copy.stream();
-        options = copy.options();
+        name = options.stream();
+        this.options = options;
         directory = options.directory();
         deduplicates = options.deduplicates();
-        mayRewind = copy.rewinds();
+        mayRewind = options.rewinds();
         logPrefix = isAlone ? "" : PrintableText.of(name) + ": ";
     }
 

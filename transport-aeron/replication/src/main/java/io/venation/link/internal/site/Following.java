@@ -6,7 +6,6 @@ import io.venation.journal.JournalReader;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
-import io.venation.link.LinkSink;
 import io.venation.link.internal.sink.SinkStream;
 import io.venation.link.internal.wire.Report;
 import java.io.IOException;
@@ -96,16 +95,15 @@ final class Following {
         final Site.Options options = stream.site.options;
         copy = link.sink()
                 .add(
-                        new LinkSink.Copy(
+                        new SinkStream.Options(
                                 stream.name,
                                 options.rewinds(),
-                                new LinkSink.Options(
-                                        stream.directory,
-                                        options.name(),
-                                        false,
-                                        false,
-                                        options.retention(),
-                                        options.log())),
+                                stream.directory,
+                                options.name(),
+                                false,
+                                false,
+                                options.retention(),
+                                options.log()),
                         false);
         followed = link;
         copy.heals(heals);

@@ -2,7 +2,6 @@ package io.venation.link.internal.site;
 
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
-import io.venation.link.LinkSource;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.sink.Sink;
 import io.venation.link.internal.source.Source;
@@ -114,7 +113,7 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
         faultCount = 0;
         final List<Path> directories = options.directories().list();
         final List<String> listed =
-                directories.stream().map(LinkSource::streamName).toList();
+                directories.stream().map(LinkProtocol::streamName).toList();
         if (listed.equals(names)) {
             return;
         }
@@ -127,7 +126,7 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
             }
         }
         for (final Path directory : directories) {
-            streams.computeIfAbsent(LinkSource.streamName(directory), name -> new SiteStream(this, name, directory));
+            streams.computeIfAbsent(LinkProtocol.streamName(directory), name -> new SiteStream(this, name, directory));
         }
         names = listed;
         onChange();

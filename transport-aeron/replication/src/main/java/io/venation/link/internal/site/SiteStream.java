@@ -9,7 +9,6 @@ import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
-import io.venation.link.LinkSource;
 import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.source.SourceStream;
 import io.venation.link.internal.wire.LinkProtocol;
@@ -165,8 +164,7 @@ final class SiteStream implements AutoCloseable {
         }
         if (served == null && JournalDirectory.hasJournal(directory)) {
             served = site.source.add(
-                    new LinkSource.Options(directory, site.options.retention(), 0, _ -> null, site.options.log()),
-                    false);
+                    new SourceStream.Options(directory, site.options.retention(), site.options.log()), false);
             decided = served.control.state();
             log(role(decided));
             identityNs = site.env.clock().nanoTime();

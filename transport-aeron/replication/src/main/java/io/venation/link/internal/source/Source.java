@@ -2,7 +2,6 @@ package io.venation.link.internal.source;
 
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
-import io.venation.link.LinkSource;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.proof.Signers;
 import io.venation.link.internal.scrub.Scrub;
@@ -54,14 +53,14 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
     private int lostCount;
 
     /** Opens the journals, and creates the missing ones. */
-    public Source(final Environment env, final List<LinkSource.Options> options) throws IOException {
+    public Source(final Environment env, final List<SourceStream.Options> options) throws IOException {
         this(env, null, options.isEmpty() ? null : options.getFirst().log());
         try {
             names = options.stream()
-                    .map(stream -> LinkSource.streamName(stream.directory()))
+                    .map(stream -> LinkProtocol.streamName(stream.directory()))
                     .toList();
             LinkProtocol.requireStreams(names);
-            for (final LinkSource.Options stream : options) {
+            for (final SourceStream.Options stream : options) {
                 add(stream, options.size() == 1);
             }
         } catch (final IOException | RuntimeException e) {
@@ -80,7 +79,7 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
     }
 
     /** Starts to serve a journal. Unless it is alone, its events begin with its name. */
-    public SourceStream add(final LinkSource.Options options, final boolean isAlone) throws IOException {
+    public SourceStream add(final SourceStream.Options options, final boolean isAlone) throws IOException {
         final SourceStream stream = new SourceStream(env, options, signers, isAlone);
         streams.add(stream);
         scrub.add(stream.directory, stream::report);

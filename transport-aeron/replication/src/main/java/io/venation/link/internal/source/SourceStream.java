@@ -23,6 +23,7 @@ import io.venation.link.internal.peer.Peers;
 import io.venation.link.internal.proof.HeadSigner;
 import io.venation.link.internal.proof.Signers;
 import io.venation.link.internal.read.MessageSearch;
+import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.RefusedDatagrams;
 import io.venation.link.internal.wire.Report;
 import io.venation.link.internal.write.Originals;
@@ -40,6 +41,9 @@ import java.util.function.Consumer;
 /** One journal of a {@link LinkSource}, with the state that its sinks share. One thread: that of the source. */
 public final class SourceStream implements AutoCloseable {
     private static final long REPEAT_NS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Names a journal to serve. */
+    public record Options(Path directory, Retention retention, Consumer<String> log) {}
 
     public final String name;
     public final Path directory;
@@ -72,12 +76,12 @@ public final class SourceStream implements AutoCloseable {
     /** Null unless the journal was deleted or replaced. */
     private StoreException loss;
 
-    SourceStream(final Environment env, final LinkSource.Options options, final Signers signers, final boolean isAlone)
+    SourceStream(final Environment env, final Options options, final Signers signers, final boolean isAlone)
             throws IOException {
         this.env = env;
         this.signers = signers;
         directory = options.directory();
-        name = LinkSource.streamName(directory);
+        name = LinkProtocol.streamName(directory);
         retention = options.retention();
         log = isAlone ? options.log() : event -> options.log().accept(PrintableText.of(name) + ": " + event);
         if (!JournalDirectory.hasJournal(directory)) {
