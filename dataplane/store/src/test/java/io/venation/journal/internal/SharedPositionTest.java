@@ -80,6 +80,26 @@ final class SharedPositionTest {
         }
     }
 
+    private static SharedPosition commitIn(
+            final long epoch, final long next, final SharedPosition former, final long site) {
+        return new SharedPosition(next, EPOCH, 0, Map.of(), false, new SharedPosition.Origin(epoch, next, false, true))
+                .after(former, site);
+    }
+
+    @Test
+    void shouldPreferALaterEpochUnlessThatSkipsMessages() {
+        final SharedPosition start = commitIn(0, 5, null, 1);
+        final SharedPosition old = commitIn(0, 10, start, 1);
+
+        assertEquals(900, old.merge(commitIn(1, 900, start, 2)).next());
+        assertEquals(
+                900, commitIn(2, 900, commitIn(1, 500, start, 2), 3).merge(old).next());
+        assertEquals(7, old.merge(commitIn(1, 7, start, 2)).next());
+        assertEquals(10, old.merge(commitIn(0, 900, start, 2)).next());
+        assertEquals(
+                10, old.merge(commitIn(1, 900, commitIn(1, 11, null, 2), 2)).next());
+    }
+
     @Test
     void shouldKeepAConsumerThatCommitsWhileAnotherSiteRemovesIt() {
         final SharedPosition start = commit(5, null, 1);

@@ -1,0 +1,303 @@
+package io.venation.link;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.venation.aeron.FreePort;
+import io.venation.journal.JournalControl;
+import io.venation.journal.JournalDirectory;
+import io.venation.journal.PeerStatus;
+import io.venation.journal.Retention;
+import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.Epoch;
+import io.venation.link.internal.site.Promotion;
+import io.venation.link.internal.wire.Dialect;
+import io.venation.link.internal.wire.LinkProtocol;
+import io.venation.session.Protocol;
+import io.venation.session.SessionEndpoint;
+import io.venation.transfer.Turns;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests identities, ranges and promotions with sites that the test drives on its own thread. */
+final class ThreeSitesTest extends LinkSites {
+    private final Map<String, Integer> ports = new HashMap<>();
+    private final Map<String, Agent> sites = new LinkedHashMap<>();
+    private boolean restarts;
+
+    private Path journal(final String site) {
+        return folder.resolve(site).resolve("s");
+    }
+
+    private int portOf(final String site) {
+        return ports.computeIfAbsent(site, _ -> FreePort.find());
+    }
+
+    private void start(final String site, final String... peers) throws IOException {
+        startAs(site, site, peers);
+    }
+
+    private void startAs(final String site, final String name, final String... peers) throws IOException {
+        final SequencedMap<String, LinkSink.Source> sources = new LinkedHashMap<>();
+        for (final String peer : peers) {
+            sources.put(peer, () -> SessionEndpoint.to("127.0.0.1", portOf(peer), 0));
+        }
+        sites.put(
+                site,
+                new LinkSite(
+                        context(),
+                        new LinkSite.Network(
+                                name,
+                                SessionEndpoint.at("127.0.0.1", portOf(site)),
+                                sources,
+                                1_440,
+                                _ -> null,
+                                sinkLog::add),
+                        new LinkSite.Options(() -> List.of(journal(site)), false, false, restarts, Retention.ALL)));
+    }
+
+    private void stop(final String site) {
+        sites.remove(site).onClose();
+    }
+
+    @AfterEach
+    void stopAll() {
+        sites.values().forEach(Agent::onClose);
+    }
+
+    private void until(final Callable<Boolean> condition) throws Exception {
+        Turns.until(
+                () -> {
+                    try {
+                        return condition.call();
+                    } catch (final Exception e) {
+                        throw new IllegalStateException(e.getMessage(), e);
+                    }
+                },
+                sites.values().toArray(Agent[]::new));
+    }
+
+    private <T> T at(final String site, final Function<JournalControl, T> query) throws IOException {
+        try (JournalControl control = JournalControl.open(journal(site))) {
+            return query.apply(control);
+        }
+    }
+
+    private long replicated(final int count) throws IOException {
+        return at("a", control -> control.replicated(count));
+    }
+
+    private boolean has(final String site, final long end) throws IOException {
+        return JournalDirectory.hasJournal(journal(site)) && at(site, JournalControl::durable) == end;
+    }
+
+    private void keepLastSegment(final String site) throws IOException {
+        try (JournalControl control = JournalControl.open(journal(site))) {
+            new Retention(1, Long.MAX_VALUE).apply(journal(site), control, 0, 0, _ -> {});
+            assertEquals(2 * SEGMENT_FRAMES, control.first());
+        }
+    }
+
+    private void copyDirectory(final String from, final String to) throws IOException {
+        try (Stream<Path> paths = Files.walk(folder.resolve(from))) {
+            for (final Path path : paths.toList()) {
+                Files.copy(
+                        path,
+                        folder.resolve(to).resolve(folder.resolve(from).relativize(path)),
+                        StandardCopyOption.COPY_ATTRIBUTES);
+            }
+        }
+    }
+
+    private Promotion.Result promote(final String site, final boolean isForced) throws Exception {
+        try (Promotion promotion = new Promotion(journal(site), isForced, kernels, SystemEpochClock.INSTANCE)) {
+            until(() -> promotion.poll() != null);
+            return promotion.poll();
+        }
+    }
+
+    /** Leaves A running with 3 frames, which the stopped B has too. */
+    private void copyToB() throws Exception {
+        write("a/s", texts("x", 3));
+        start("a");
+        start("b", "a");
+        until(() -> replicated(1) == 3);
+        stop("b");
+    }
+
+    private void copyMoreToC() throws Exception {
+        write("a/s", texts("y", 37));
+        start("c", "a");
+        until(() -> replicated(1) == 40);
+        stop("c");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldCountALateSiteOnlyIfNoEarlierFrameWaits(final int required) throws Exception {
+        LinkTest.create(journal("a"), SEGMENT_FRAMES, kernels);
+        writeReplicated(required, 40);
+        start("a");
+        start("c", "a");
+        until(() -> replicated(1) == 40);
+        keepLastSegment("c");
+        start("b", "c");
+        until(() -> has("b", 40));
+        stop("b");
+        stop("c");
+        writeReplicated(required, 1);
+        start("b", "a");
+        until(() -> replicated(1) == 41 || logged("b lacks earlier frames") > 0);
+
+        assertEquals(required == 1 ? 41 : 0, replicated(required));
+    }
+
+    private void writeReplicated(final int required, final int count) throws IOException {
+        try (LinkWriter writer =
+                LinkWriter.open(journal("a"), kernels, new Acknowledgement.Replicated(required), Retention.ALL)) {
+            for (int i = 0; i < count; i++) {
+                assertTrue(writer.offer(new UnsafeBuffer(new byte[1]), 0, 1) >= 0);
+            }
+        }
+    }
+
+    @Test
+    void shouldCountARenamedSiteOnceAndACopiedDirectoryAsAnother() throws Exception {
+        copyToB();
+        copyDirectory("b", "c");
+        Files.delete(journal("b").resolve("site-0"));
+        write("a/s", List.of("y"));
+        startAs("b", "new", "a");
+        until(() -> replicated(1) == 4);
+
+        assertEquals(0, replicated(2));
+        assertEquals(
+                List.of("new"),
+                at(
+                        "a",
+                        control ->
+                                control.peers().stream().map(PeerStatus::name).toList()));
+        start("c", "a");
+        until(() -> replicated(2) == 4);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldAlertForACloneAndKeepTheFirstProcess() throws Exception {
+        copyToB();
+        copyDirectory("b", "c");
+        write("a/s", List.of("y"));
+        start("b", "a");
+        until(() -> replicated(1) == 4);
+        startAs("c", "b", "a");
+        until(() -> logged("reported: b runs twice") > 0);
+        write("a/s", List.of("z"));
+        until(() -> replicated(1) == 5);
+
+        assertEquals(Alert.DUPLICATE, at("a", control -> control.peer("b").alert()));
+        assertTrue(has("b", 5));
+        assertFalse(has("c", 5));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldRecordNoGapWhileAPeerCanHaveTheFrames() throws Exception {
+        copyToB();
+        copyMoreToC();
+        keepLastSegment("a");
+        restarts = true;
+        start("b", "a", "b", "c");
+        until(() -> logged("--restart waits, because c") > 0 || has("b", 40));
+        start("c", "a", "b");
+        until(() -> has("b", 40));
+
+        assertEquals(read("c/s"), read("b/s"));
+        assertEquals(1, logged("the peer b is this site"));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFetchFromASiteThatOnlyConnectsToThePromotedOne() throws Exception {
+        copyToB();
+        copyMoreToC();
+        stop("a");
+        start("b", "a");
+        start("c", "b");
+        final Promotion.Result result = promote("b", true);
+
+        assertEquals(read("a/s"), read("b/s"));
+        assertEquals("", result.missing());
+        assertEquals(List.of("no answer from a. Data that exists only there is given up"), result.warnings());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("slow")
+    void shouldNameAKnownLoss(final boolean hasService) throws Exception {
+        copyToB();
+        write("a/s", texts("y", 37));
+        keepLastSegment("a");
+        start("b", "a");
+        until(() -> logged("add --restart") > 0);
+        stop("a");
+        if (!hasService) {
+            stop("b");
+        }
+        final Promotion.Result result = promote("b", true);
+
+        assertTrue(result.missing().startsWith("this site lacks 37 frames that a had"), result::toString);
+        assertTrue(
+                result.warnings().getFirst().startsWith(hasService ? "no answer from a" : "no other site was asked"),
+                result::toString);
+    }
+
+    @Test
+    void shouldWarnIfTheFormerOriginalCannotFollow() throws Exception {
+        copyToB();
+        start("b", "a");
+        final Promotion.Result result = promote("b", false);
+
+        assertEquals(Epoch.Cause.SWITCHOVER, result.epoch().cause());
+        assertTrue(result.warnings().getFirst().startsWith("a cannot follow this site"), result::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, runs an earlier release", "3, is still the original"})
+    @Tag("slow")
+    void shouldNameAnOriginalOfAnEarlierRelease(final int version, final String reason) throws Exception {
+        write("a/s", texts("x", 3));
+        sourceProtocol = new Protocol(
+                LinkProtocol.PROTOCOL.schemaId(), 1, version, Protocol.Frames.TO_CLIENT, "sink", "source", "");
+        sites.put("a", source("a/s"));
+        ports.put("a", port);
+        start("b", "a");
+        until(() -> replicated(1) == 3);
+        final String refusal = assertThrows(IllegalStateException.class, () -> promote("b", false))
+                .getMessage();
+
+        assertTrue(refusal.contains(reason), refusal);
+        assertTrue(at("b", control -> Dialect.lacks(control.peers().getFirst()))
+                .contains("count for frames that it never had"));
+    }
+}
