@@ -11,6 +11,7 @@ import io.venation.journal.internal.Watermark;
 import io.venation.store.StoreException;
 import io.venation.store.StoreLock;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -32,12 +33,16 @@ public final class Promotion implements AutoCloseable {
      */
     public record Result(Epoch epoch, boolean isChanged, String missing, List<String> warnings) {}
 
+    /** A service that was started together with the command takes its lock within this time. */
+    private static final long START_MS = 5_000;
+
     private final Path directory;
     private final boolean isForced;
     private final FrameKernels kernels;
     private final EpochClock clock;
     private final JournalControl control;
     private final UUID startEpoch;
+    private final long startMs;
 
     /** Whether an original must enter a new epoch, to give up lost frames or to outrank a rival. */
     private final boolean renews;
@@ -52,6 +57,7 @@ public final class Promotion implements AutoCloseable {
         this.isForced = isForced;
         this.kernels = kernels;
         this.clock = clock;
+        startMs = clock.time();
 
         control = JournalControl.open(directory);
         startEpoch = control.state().epoch().id();
@@ -111,6 +117,11 @@ public final class Promotion implements AutoCloseable {
             return new Result(epoch, true, outcome.getFirst(), outcome.subList(1, outcome.size()));
         }
         if (!SiteLocks.isHeld(directory, SiteLocks.RUN)) {
+            if (isForced
+                    && Files.exists(directory.resolve(SiteLocks.RUN))
+                    && Math.abs(clock.time() - startMs) < START_MS) {
+                return null; // only a service can fetch the frames of other sites
+            }
             takeOverAlone(state);
             return poll();
         }
