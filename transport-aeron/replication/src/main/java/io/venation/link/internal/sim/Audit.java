@@ -36,6 +36,7 @@ final class Audit {
             case FollowReplyDecoder.TEMPLATE_ID -> {
                 world.roles.observe(host);
                 replies.put(server, site.reign);
+                world.siteAudit.onReply(server);
             }
             case FollowRequestDecoder.TEMPLATE_ID -> {
                 site.passForks();
@@ -52,6 +53,7 @@ final class Audit {
                         .wrapAndApplyHeader(message, 0, new MessageHeaderDecoder())
                         .next());
                 onReport(host, replies.get(server));
+                world.siteAudit.checkOriginal(host);
             }
             default -> {}
         }
@@ -61,7 +63,9 @@ final class Audit {
         if (!reign.equals(host.holdings.durableReign)) {
             world.fail(host + " reports to " + reign + ", but follows " + host.holdings.durableReign);
         } else if (!reign.host.equals(host) || reign.isRolledBack) {
-            reign.reported.computeIfAbsent(host, _ -> new BitSet()).or(host.holdings.everDurable);
+            final Reign.Reporter site = new Reign.Reporter(
+                    host, host.name, world.hasKeys ? host.key : host.name, host.holdings.replacementCount);
+            reign.reported.computeIfAbsent(site, _ -> new BitSet()).or(host.holdings.everDurable);
         }
     }
 
@@ -92,10 +96,15 @@ final class Audit {
                 world.fail(host + " deletes " + message + " before its consumer has it");
             } else if (site.isOriginal()
                     && !world.has(LinkFault.FAILOVER)
-                    && world.peers(host).stream().anyMatch(peer -> !peer.holdings.everDurable.get(message.id))) {
+                    && !site.state.hold.sites().stream().allMatch(name -> hasHad(name, message))) {
                 world.fail(host + " deletes " + message + " before all sites have it");
             }
         });
+    }
+
+    private boolean hasHad(final String name, final Message message) {
+        return world.machines.stream()
+                .anyMatch(peer -> peer.names.contains(name) && peer.holdings.everDurable.get(message.id));
     }
 
     /** Checks the end at which a writer continues, and returns the writer's reign. */
@@ -117,7 +126,10 @@ final class Audit {
                 && !world.roles.isRolledBack()) {
             world.fail("the switchover to " + host + " has lost the messages from " + count + " on");
         }
-        return reign;
+        world.siteAudit.checkOriginal(host);
+        final Reign own = site.isTwin() ? site.twinReign : reign;
+        own.writerStart = count;
+        return own;
     }
 
     /** Checks that a message is durable at its own site, and at a number of other sites that have followed the writer. */
@@ -129,9 +141,15 @@ final class Audit {
         if (!site.everDurable.get(message.id)) {
             site.rescan(); // a segment can have other frames, and the same length
         }
-        final long found = reign.reported.values().stream()
-                .filter(ids -> ids.get(message.id))
-                .count();
+        // A site needs only the frames from the high watermark on, and an earlier writer can have raised that.
+        final boolean isSettled = world.isOperated
+                && world.has(LinkFault.RETENTION)
+                && message.number < reign.writerStart
+                && (!message.reign.equals(reign)
+                        || message.number < reign.acknowledgedCount
+                        || reign.leastSiteCount < siteCount);
+        final long found = (reign.cause == null ? reign.parent : reign)
+                .siteCount(ids -> isSettled ? ids.length() > message.id : ids.get(message.id));
         if (!site.everDurable.get(message.id)) {
             world.fail(message + " is acknowledged, but was never durable at " + host);
         } else if (found < siteCount) {
@@ -143,7 +161,9 @@ final class Audit {
         }
         reign.acknowledgedCount = Math.max(reign.acknowledgedCount, message.number + 1);
         expose(message);
-        if (siteCount == world.hosts.size() - 1 && (reign.safe == null || reign.safe.number < message.number)) {
+        if (siteCount >= world.hosts.size() - 1
+                && (reign.safe == null || reign.safe.number < message.number)
+                && world.hosts.stream().allMatch(other -> other.equals(host) || reign.isReported(other, message))) {
             reign.safe = message;
         }
     }
@@ -154,7 +174,7 @@ final class Audit {
         if (!reign.equals(host.holdings.reign) || hasGap || world.roles.isRolledBack()) {
             return;
         }
-        final long found = world.hosts.stream()
+        final long found = world.machines.stream()
                 .filter(site -> !site.equals(reign.host) && wasDurable(site.holdings, message))
                 .count();
         if (found < reign.leastSiteCount) {

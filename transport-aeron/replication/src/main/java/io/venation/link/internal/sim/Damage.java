@@ -5,6 +5,7 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.internal.SiteState;
 import io.venation.link.internal.sim.disk.SimulatedDisk;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
 /** Damages the files of one site. */
 final class Damage {
     private static final String CONTROL = Host.DIRECTORY + "/control";
+    private static final List<String> ID_FILES = List.of(Host.DIRECTORY + "/site-0", Host.DIRECTORY + "/site-1");
 
     /** A running writer repairs its control file within this time. */
     private static final long REPAIR_MS = 1_500;
@@ -30,8 +32,12 @@ final class Damage {
     /** All files at an earlier time. */
     private final Map<String, byte[]> backup = new TreeMap<>();
 
+    /** The content of each file with the id after its last damage. */
+    private final Map<String, byte[]> damagedIds = new TreeMap<>();
+
     private long backupMs;
     private Reign backupReign;
+    private Reign backupTwinReign;
 
     /** The time of the last damage to the control file or a segment. */
     private long lastMs;
@@ -52,9 +58,15 @@ final class Damage {
         if (world.nowMs() >= backupMs && (world.has(LinkFault.DAMAGE) || world.has(LinkFault.ROLLBACK))) {
             backupMs = world.soon(8_000);
             backupReign = host.holdings.reign;
+            backupTwinReign = host.holdings.twinReign;
             backup.clear();
             files().forEach(file -> backup.put(file, disk.read(file)));
         }
+    }
+
+    /** The files from before a copy of the original's directory are not older versions of its files. */
+    private boolean hasBackup() {
+        return !backup.isEmpty() && Objects.equals(backupTwinReign, host.holdings.twinReign);
     }
 
     private List<String> files() {
@@ -92,14 +104,18 @@ final class Damage {
             prepare(stops);
             if (disk.exists(file)) {
                 world.trace(host + " " + file + " is damaged: " + damage(file));
+                if (ID_FILES.contains(file)) {
+                    damagedIds.put(file, disk.readDurable(file));
+                }
                 world.roles.read(host);
             }
         }
     }
 
     /**
-     * Returns whether a site can survive damage to a file now. It needs one of its state files. It also needs the control file or the
-     * segments to know its end, so it must have been opened since the other one was damaged or has lost writes.
+     * Returns whether a site can survive damage to a file now. It needs one of its state files, and one with its id. It also needs the
+     * control file or the segments to know its end, so it must have been opened since the other one was damaged or
+     * has lost writes.
      */
     private boolean isWithinLimits(final String file) {
         if (StoredState.FILES.contains(file)) {
@@ -109,6 +125,9 @@ final class Damage {
                     .toList();
             return !states.contains(null)
                     && states.stream().allMatch(state -> state.commit == host.holdings.state.commit);
+        }
+        if (ID_FILES.contains(file)) {
+            return isIntact(ID_FILES.get(1 - ID_FILES.indexOf(file)));
         }
         final boolean isControl = file.equals(CONTROL);
         if (!isControl && !Holdings.isSegment(file) && !Holdings.isPending(file)) {
@@ -139,6 +158,15 @@ final class Damage {
         return true;
     }
 
+    private boolean isIntact(final String idFile) {
+        final byte[] content = disk.readDurable(idFile);
+        return content != null
+                && content.length > 0
+                && disk.exists(idFile)
+                && Arrays.equals(content, disk.read(idFile))
+                && !Arrays.equals(content, damagedIds.get(idFile));
+    }
+
     /** Returns the end of the frames in a segment that the control file shows. */
     private long writtenEnd(final String file) {
         final long limit =
@@ -152,7 +180,8 @@ final class Damage {
 
     /** A segment from before a rewind has valid frames, which only another site can show to be wrong. */
     private boolean mayBeOlder(final String file) {
-        return backup.containsKey(file)
+        return hasBackup()
+                && backup.containsKey(file)
                 && (!Holdings.isSegment(file)
                         || (Objects.equals(backupReign, host.holdings.reign)
                                 ? !hasLostMessages(file)
@@ -223,7 +252,7 @@ final class Damage {
     }
 
     void rollBack() {
-        if (!backup.isEmpty() && world.hosts.stream().allMatch(other -> other.holdings.reign != null)) {
+        if (hasBackup() && world.hosts.stream().allMatch(other -> other.holdings.reign != null)) {
             prepare(true);
             world.trace(host + " gets an older directory");
             disk.delete(Host.DIRECTORY);

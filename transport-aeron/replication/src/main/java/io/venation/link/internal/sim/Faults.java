@@ -20,7 +20,9 @@ final class Faults {
         damage = new Damage(world, world.any(world.hosts));
         meanMs = world.random.nextInt(2_000, 10_000);
         for (final LinkFault kind : LinkFault.values()) {
-            dueMs.put(kind, world.soon(meanMs));
+            if (!kind.isOperation()) {
+                dueMs.put(kind, world.soon(meanMs));
+            }
         }
     }
 
@@ -60,7 +62,7 @@ final class Faults {
             case FAILOVER -> operator.failOver();
             case DAMAGE -> damage.damageFile();
             case ROLLBACK -> damage.rollBack();
-            case RETENTION -> {}
+            default -> {}
         }
     }
 

@@ -6,11 +6,17 @@ import io.venation.link.internal.sim.Messages.Message;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** What the audit knows about the journal of one site. It reads the messages from the disk, without the code under test. */
 final class Holdings {
     private static final String SEGMENT_PREFIX = Host.DIRECTORY + "/frames-";
+    private static final String GAP_PREFIX = Host.DIRECTORY + "/gap-";
 
     /** The ids of all messages that were ever durable here. */
     final BitSet everDurable = new BitSet();
@@ -27,6 +33,12 @@ final class Holdings {
 
     boolean isDamaged;
 
+    /** The reign of the writers here, since the site got a copy of the original's directory. Otherwise null. */
+    Reign twinReign;
+
+    /** How often the whole directory was replaced. */
+    int replacementCount;
+
     /** The first kept frame when the retention began to wait. */
     long heldFrom;
 
@@ -34,7 +46,9 @@ final class Holdings {
     long hiddenUntilMs;
 
     private final Host host;
+    private final World world;
     private final Messages messages;
+    private final Set<String> gaps = new HashSet<>();
 
     /** The ids and the lengths of the segments that were read since the last {@link #rescan}. */
     private final BitSet present = new BitSet();
@@ -46,9 +60,10 @@ final class Holdings {
 
     private long generation;
 
-    Holdings(final Host host, final Messages messages) {
+    Holdings(final Host host, final World world) {
         this.host = host;
-        this.messages = messages;
+        this.world = world;
+        messages = world.messages;
     }
 
     static boolean isSegment(final String file) {
@@ -72,6 +87,8 @@ final class Holdings {
                     messages.find(content, present);
                     scanned.put(file, (long) content.length);
                 }
+            } else if (file.startsWith(GAP_PREFIX) && gaps.add(file)) {
+                world.siteAudit.onGap(host, Long.parseLong(file.substring(GAP_PREFIX.length())));
             }
         }
         everDurable.or(present);
@@ -124,12 +141,37 @@ final class Holdings {
         return state != null && state.isWritable();
     }
 
+    boolean isTwin() {
+        return twinReign != null
+                && twinReign.parent.equals(reign)
+                && !state.role().isCopy();
+    }
+
+    /** Returns whether a frame is in a kept segment that is not the last one. */
+    boolean keeps(final long sequence) {
+        final List<String> files = host.disk.files(Host.DIRECTORY);
+        final TreeSet<Long> starts = files.stream()
+                .filter(Holdings::isSegment)
+                .map(Holdings::firstSequence)
+                .collect(Collectors.toCollection(TreeSet::new));
+        final Long start = starts.floor(sequence);
+        return sequence >= state.first
+                && start != null
+                && starts.higher(sequence) != null
+                && files.stream()
+                        .filter(file -> file.startsWith(GAP_PREFIX))
+                        .mapToLong(file -> Long.parseLong(file.substring(GAP_PREFIX.length())))
+                        .noneMatch(gap -> gap >= start && gap <= sequence);
+    }
+
     long count() {
         return count;
     }
 
     /** Expects nothing of the former content. */
     void forget() {
+        world.consumerAudit.forget(host);
+        replacementCount++;
         count = 0;
         generation = 0;
         durableReign = null;

@@ -7,6 +7,7 @@ import io.venation.store.StoreLock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,11 +21,39 @@ final class Host {
     static final int SEGMENT_FRAMES = 8;
 
     private static final long START_MS = 1_800_000_000_000L;
+    static final Retention SHORT_RETENTION = new Retention(10_000, Long.MAX_VALUE);
 
-    final String name;
+    final String address;
     final SimulatedDisk disk;
-    final Retention retention;
+
     final Holdings holdings;
+
+    /** Its option {@code --name}, and with keys the name under which all sites trust it. */
+    String name;
+
+    /** The present name and the earlier ones. */
+    final Set<String> names = new HashSet<>();
+
+    long key;
+    Retention retention;
+
+    /** The sites that its list of peers lacks. */
+    final Set<Host> unlisted = new HashSet<>();
+
+    /** Needless entries in that list: its own address, and retired sites. */
+    final Set<Host> alsoListed = new LinkedHashSet<>();
+
+    /** Its service does not start before this time. */
+    long downUntilMs;
+
+    /** Until this time, the users let a writer here wait for its acknowledgements. */
+    long patientUntilMs;
+
+    /** Whether its service has the option {@code --restart} before an error recommends it. */
+    boolean restarts;
+
+    /** Whether it has joined a stream that existed. */
+    boolean isLate;
 
     /** The lines that its processes have logged since the operator has last acted on them. */
     final Set<String> advice = new LinkedHashSet<>();
@@ -47,17 +76,36 @@ final class Host {
     private Mount observer;
     private long bootMs = -1_000;
 
-    Host(final World world, final String name) {
+    Host(final World world, final String address) {
         this.world = world;
-        this.name = name;
+        this.address = address;
+        rename(address);
+        key = world.plan.nextLong(1, Long.MAX_VALUE);
+        restarts = world.isOperated && world.plans(40);
         disk = new SimulatedDisk(world.random.split(), this::timeMs);
-        holdings = new Holdings(this, world.messages);
+        holdings = new Holdings(this, world);
         disk.beforeDeletion(file -> world.audit.onDeletion(this, file));
         observer = disk.mount();
         final Retention limited = world.chance(50)
                 ? new Retention(world.random.nextLong(20_000, 100_000), Long.MAX_VALUE)
                 : new Retention(Long.MAX_VALUE, world.random.nextLong(2_000, 15_000));
-        retention = world.chance(70) && world.has(LinkFault.RETENTION) ? limited : Retention.ALL;
+        final boolean isLimited = world.chance(70) && world.has(LinkFault.RETENTION);
+        retention = !isLimited ? Retention.ALL : world.isOperated && world.plans(40) ? SHORT_RETENTION : limited;
+    }
+
+    void rename(final String next) {
+        name = next;
+        names.add(next);
+    }
+
+    /** Ends the processes of a kind. */
+    void stop(final Class<? extends Program> kind) {
+        running(kind).forEach(Program::stop);
+    }
+
+    /** Returns whether a site without the permission has begun its epoch, or it is such a site with the original's directory. */
+    boolean isInDrill() {
+        return holdings.reign != null && (holdings.reign.host.isDrilled || holdings.isTwin());
     }
 
     /** Returns the journal for the audit, which only reads. */
@@ -108,6 +156,6 @@ final class Host {
 
     @Override
     public String toString() {
-        return name;
+        return address;
     }
 }

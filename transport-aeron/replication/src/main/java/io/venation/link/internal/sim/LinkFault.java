@@ -21,5 +21,24 @@ public enum LinkFault {
     /** Files of one site get flipped bits or zeroed pages, or are truncated, deleted or replaced by older versions. */
     DAMAGE,
     /** The whole directory of that site is replaced by an older version. */
-    ROLLBACK
+    ROLLBACK,
+    /** The operator adds and retires sites. A new one begins empty, or with a copy of another site's directory. */
+    SITES,
+    /** A site gets another name or another key. */
+    IDENTITIES,
+    /** The machine of a copy is cloned, and both run with one name and one key. */
+    CLONES,
+    /** Some sites may only read. One of them starts on a copy of the original's directory, and gets a writer. */
+    PERMISSIONS,
+    /** A list of peers lacks some sites, or has the site's own address. */
+    PEERS,
+    /** Nothing passes in one direction for up to 30 s, often from the start of a switchover on. */
+    ONE_WAY,
+    /** A service is down for some seconds, while the applications continue. A promotion can race with its start. */
+    OUTAGES;
+
+    /** Returns whether {@link Fleet} causes this kind. */
+    boolean isOperation() {
+        return compareTo(SITES) >= 0;
+    }
 }

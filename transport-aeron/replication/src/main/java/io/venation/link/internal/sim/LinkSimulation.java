@@ -38,19 +38,23 @@ public final class LinkSimulation {
         final Operator operator = new Operator(world);
         final Faults faults = new Faults(world, operator);
         final Users users = new Users(world);
+        final Fleet fleet = new Fleet(world, operator, users);
         while (world.failure() == null && world.nowMs() < FAULTY_MS) {
             faults.step();
+            fleet.step();
             operator.step();
             users.step();
             world.step();
         }
         faults.end();
+        fleet.end();
         operator.beginHealing();
         users.finish();
         while (world.failure() == null && !users.isFinished(operator.original())) {
             if (world.nowMs() > FAULTY_MS + HEALED_LIMIT_MS) {
                 world.fail(users.missing() + ", " + HEALED_LIMIT_MS / 1_000 + " s after all faults have ended");
             }
+            fleet.heal();
             operator.step();
             world.step();
         }

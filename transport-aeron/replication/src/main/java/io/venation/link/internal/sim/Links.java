@@ -26,7 +26,7 @@ final class Links {
     /** Starts the missing processes of a site. Only a site that is not the chosen original rewinds. */
     void maintain(final Host host, final boolean mayRewind) {
         final boolean rewinds = mayRewind && host.advises("with --rewind");
-        final boolean restarts = host.advises("add --restart");
+        final boolean restarts = host.restarts || host.advises("add --restart");
         if (world.hasService) {
             maintainService(host, mayRewind, rewinds, restarts);
             return;
@@ -50,11 +50,13 @@ final class Links {
     private void maintainService(
             final Host host, final boolean mayRewind, final boolean rewinds, final boolean restarts) {
         for (final ServiceProgram service : host.running(ServiceProgram.class)) {
-            if ((service.rewinds ? !mayRewind : rewinds) || (restarts && !service.restarts)) {
+            if ((service.rewinds ? !mayRewind : rewinds)
+                    || (restarts && !service.restarts)
+                    || !service.peers.equals(world.listed(host))) {
                 service.stop();
             }
         }
-        if (host.running(ServiceProgram.class).isEmpty()) {
+        if (host.running(ServiceProgram.class).isEmpty() && world.nowMs() >= host.downUntilMs) {
             new ServiceProgram(world, host, rewinds, restarts).start();
         }
     }

@@ -1,10 +1,12 @@
 package io.venation.link.internal.sim;
 
 import io.venation.aeron.LineStatus;
+import io.venation.codec.link.SiteReportDecoder;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.codec.session.MessageHeaderEncoder;
 import io.venation.link.internal.wire.Channel;
+import io.venation.message.internal.Delivery;
 import io.venation.receipt.Suite;
 import io.venation.session.ControlWriter;
 import io.venation.session.PathStatus;
@@ -35,6 +37,8 @@ final class MemoryChannel implements Channel {
     final Host peerHost;
 
     private final World world;
+    private final String peerName;
+    private final long peerKey;
     private final boolean isServer;
     private final int delayMs;
     private final Function<Channel, SessionHandler> handlers;
@@ -49,6 +53,7 @@ final class MemoryChannel implements Channel {
     private boolean mayBegin = true;
     private boolean isOpen;
     private boolean isEnded;
+    private boolean hasReport;
     private long activeNs;
     private long sentFrameBytes;
     private long framePosition;
@@ -63,6 +68,8 @@ final class MemoryChannel implements Channel {
         this.peerHost = peerHost;
         this.handlers = handlers;
         world = program.world;
+        peerName = peerHost.name;
+        peerKey = peerHost.key;
         other = client;
         isServer = client != null;
         delayMs = world.chance(50) ? 2 : 80;
@@ -75,6 +82,9 @@ final class MemoryChannel implements Channel {
             return 0;
         }
         try {
+            if (world.hasKeys && handler != null && (!peerName.equals(peerHost.name) || peerKey != peerHost.key)) {
+                throw new SessionException(FailureCode.INTERRUPTED, peer() + " is no longer trusted");
+            }
             return isOpen ? work() : connect();
         } catch (final SessionException e) {
             end(e);
@@ -120,6 +130,7 @@ final class MemoryChannel implements Channel {
                 break;
             }
             messages.remove();
+            hasReport |= header.templateId() == SiteReportDecoder.TEMPLATE_ID;
             handler.onMessage(header, packet.bytes, MessageHeaderDecoder.ENCODED_LENGTH);
         }
         return program.mount.isKilled() ? 0 : work + handler.onTurn();
@@ -229,7 +240,17 @@ final class MemoryChannel implements Channel {
 
     @Override
     public String node() {
-        return null;
+        return world.hasKeys ? peerName : null;
+    }
+
+    /** Returns whether the peer has introduced its site. */
+    boolean hasReport() {
+        return hasReport;
+    }
+
+    /** Returns the process at the other end, or null. */
+    Program peerProgram() {
+        return other == null ? null : other.program;
     }
 
     @Override

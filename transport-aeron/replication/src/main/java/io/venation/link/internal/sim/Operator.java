@@ -5,6 +5,7 @@ import io.venation.link.internal.scrub.Gaps;
 import io.venation.link.internal.write.Originals;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 
 /** Moves the original while faults happen. Afterwards it chooses one original, and follows the advice of the link. */
 final class Operator {
@@ -69,11 +70,18 @@ final class Operator {
             links.redirect(host, host.holdings.reign.parent.host); // an old configuration comes back
         }
         links.redirect(original, original);
-        world.hosts.forEach(each -> links.maintain(each, !each.equals(original) && !isInDrill(each)));
+        world.hosts.forEach(this::maintain);
     }
 
-    private static boolean isInDrill(final Host host) {
-        return host.isDrilled && host.holdings.reign != null && host.equals(host.holdings.reign.host);
+    /** Starts the missing processes of a site. */
+    void maintain(
+            final Host host) { // In a long chain, the losing original yields only to a neighbour without --rewind.
+        final boolean hasWon = world.isChain
+                && world.hosts.size() > 3
+                && Objects.equals(host.holdings.reign, original.holdings.reign)
+                && !world.siteAudit.hasTwinMessage(host)
+                && host.advises(CONFLICT);
+        links.maintain(host, !host.equals(original) && !host.isInDrill() && !hasWon);
     }
 
     /** Starts to make a copy the original. After a forced promotion, the former one can continue for some time. */
@@ -86,7 +94,7 @@ final class Operator {
             promote(host, !world.hasService || world.chance(40));
             return;
         }
-        host.running(SinkProgram.class).forEach(Program::stop);
+        host.stop(SinkProgram.class);
         world.roles.allowEpoch(host);
         if (!host.isLocked()) {
             Command.run(
@@ -97,9 +105,10 @@ final class Operator {
         }
     }
 
-    private void promote(final Host host, final boolean isForced) {
-        if (host.running(PromoteProgram.class).isEmpty()) {
-            host.running(SinkProgram.class).forEach(Program::stop);
+    void promote(final Host host, final boolean isForced) {
+        if ((host.isDrilled || !host.isInDrill())
+                && host.running(PromoteProgram.class).isEmpty()) {
+            host.stop(SinkProgram.class);
             final Program command = new PromoteProgram(world, host, isForced);
             command.start();
             command.step();
@@ -116,7 +125,7 @@ final class Operator {
         if (world.nowMs() >= verifyMs) {
             verifyMs = world.nowMs() + VERIFY_MS;
             for (final Host host : world.hosts) {
-                if (isInDrill(host) && world.hosts.stream().anyMatch(other -> other.advises("If that is a drill"))) {
+                if (endsDrill(host) || lacksEarlierFrames(host)) {
                     replace(host);
                 } else if (host.holdings.isDamaged) {
                     Command.verify(world, host);
@@ -129,13 +138,27 @@ final class Operator {
         }
     }
 
+    private boolean endsDrill(final Host host) {
+        return host.isInDrill()
+                && (host.holdings.isTwin()
+                        || !host.equals(host.holdings.reign.host)
+                        || world.hosts.stream().anyMatch(other -> other.advises("If that is a drill")));
+    }
+
+    private boolean lacksEarlierFrames(final Host host) {
+        return !host.equals(original)
+                && original.advice.removeIf(line -> line.contains(host.name + " lacks earlier frames"));
+    }
+
     private void remedy() {
         final List<Host> others = world.hosts.stream()
                 .filter(host -> !host.equals(original) && !host.isDrilled)
                 .toList();
-        if (!original.holdings.isOriginal()) {
+        if (isChainBlocked()) {
+            connectAllSites();
+        } else if (!original.holdings.isOriginal()) {
             final Host latest = world.hosts.stream()
-                    .filter(host -> host.holdings.reign != null && !host.isDrilled)
+                    .filter(host -> host.holdings.reign != null && !host.isDrilled && !host.isInDrill())
                     .max(Comparator.comparingInt(host -> host.holdings.reign.index))
                     .orElse(null);
             if (latest != null) {
@@ -161,6 +184,13 @@ final class Operator {
         }
     }
 
+    /** A read-only site passes frames on, but no epoch and no repair. */
+    private boolean isChainBlocked() {
+        return world.isChain
+                && world.hosts.stream().anyMatch(host -> host.isDrilled)
+                && (world.roles.reignCount() > 1 || original.holdings.isDamaged);
+    }
+
     private void remedyCopies() {
         final boolean hasConflict = world.hosts.stream().anyMatch(host -> host.advises(CONFLICT));
         // No guarantee covers what a site has done with an older directory.
@@ -181,9 +211,9 @@ final class Operator {
                         original.holdings.state.epoch().id());
     }
 
-    /** Only a deletion or an older directory can leave a copy without the frames that it needs to continue or to heal. */
+    /** Only a deletion, an older directory or a twin can leave a copy without the frames that it needs to continue or to heal. */
     private boolean needsNewDirectory(final Host host) {
-        return (world.has(LinkFault.RETENTION) || world.roles.isRolledBack())
+        return (world.has(LinkFault.RETENTION) || world.roles.isRolledBack() || world.siteAudit.hasTwinMessage(host))
                 ? host.advises("new directory") || (host.holdings.isDamaged && !Command.verify(world, host))
                 : host.advises("Keep this directory");
     }
@@ -192,11 +222,11 @@ final class Operator {
     private void connectAllSites() {
         world.trace("all sites connect to the original");
         world.isChain = false;
-        world.hosts.forEach(host -> host.running(ServiceProgram.class).forEach(Program::stop));
+        world.hosts.forEach(host -> host.stop(ServiceProgram.class));
     }
 
     private void recordGap() {
-        original.running(WriterProgram.class).forEach(Program::stop);
+        original.stop(WriterProgram.class);
         final String repairable = Streams.repairable(world, original);
         final boolean isForced = original.advises("or the site is lost, add --force");
         world.roles.allowEpoch(original);
@@ -214,7 +244,7 @@ final class Operator {
 
     private void replace(final Host host) {
         world.trace(host + " gets a new directory");
-        host.running(Program.class).forEach(Program::stop);
+        host.stop(Program.class);
         host.disk.delete(Host.DIRECTORY);
         host.advice.clear();
         host.creates = false;

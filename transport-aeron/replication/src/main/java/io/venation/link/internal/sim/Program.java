@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import org.agrona.concurrent.AgentTerminationException;
@@ -85,17 +86,25 @@ abstract class Program implements Trust {
 
     @Override
     public long key(final String peer) {
-        return NO_KEY;
+        return world.hasKeys ? named(peer).map(site -> site.key).orElse(NO_KEY) : NO_KEY;
     }
 
     @Override
     public long ownKey() {
-        return NO_KEY;
+        return world.hasKeys ? host.key : NO_KEY;
     }
 
     @Override
     public boolean mayPromote(final String peer, final String stream) {
-        return world.hosts.stream().noneMatch(other -> other.isDrilled && other.name.equals(peer));
+        return named(peer).map(site -> !site.isDrilled).orElse(!world.hasKeys);
+    }
+
+    /** A clone has the entry of the site whose name it has. */
+    private Optional<Host> named(final String peer) {
+        return world.machines.stream()
+                .filter(site -> site.names.contains(peer))
+                .findFirst()
+                .filter(site -> site.name.equals(peer));
     }
 
     private Worker newWorker(final String purpose) {
@@ -167,6 +176,7 @@ abstract class Program implements Trust {
             lastWords = line;
             if (!line.contains(" reported: ")) { // that is advice for the peer
                 host.advice.add(line);
+                world.siteAudit.onAdvice(host, line);
             }
             world.trace(name + ": " + line);
         }

@@ -34,6 +34,13 @@ final class ReaderProgram extends Program {
         Memory(final boolean isShared) {
             this.isShared = isShared;
         }
+
+        /** Continues where the consumer of a copied directory was. */
+        void inherit(final Memory other) {
+            received.or(other.received);
+            isWarned = other.isWarned;
+            hasSkipped = other.hasSkipped;
+        }
     }
 
     final Memory memory;
@@ -67,7 +74,13 @@ final class ReaderProgram extends Program {
             memory.isWarned |= consumer.position() < 0 && mayStartLate();
             try {
                 if (memory.isShared) {
+                    if (consumer.position() < 0) {
+                        world.consumerAudit.onCreation(host);
+                    }
                     consumer.share();
+                    if (!mount.isKilled()) {
+                        world.consumerAudit.onStart(host, consumer.position());
+                    }
                 }
                 reader = consumer.messages(LIMITS);
             } catch (final StoreException e) {
@@ -117,10 +130,20 @@ final class ReaderProgram extends Program {
                 && !keepsNoFrame()) {
             world.fail(this + " ends at " + reader.next() + " of " + site.count() + " messages, without an error");
         }
-        if (isConsumer && count > 0 && world.chance(30)) {
-            consumer.commit();
+        if (isConsumer && count > 0 && world.chance(world.isOperated ? 70 : 30)) {
+            commit();
         }
         return count;
+    }
+
+    private void commit() throws IOException {
+        if (memory.isShared) {
+            world.consumerAudit.beforeCommit(host, reader.next());
+        }
+        consumer.commit();
+        if (memory.isShared && !mount.isKilled() && last != null && consumer.position() == last.number + 1) {
+            world.consumerAudit.onCommitted(host, last);
+        }
     }
 
     /** After retention and a rewind, only the next frame can show the reader which messages are deleted. */
@@ -182,6 +205,9 @@ final class ReaderProgram extends Program {
         final boolean maySkip = memory.isWarned || (memory.isShared && (memory.hasSkipped || mayStartLate()));
         if (!isSuccessor && !maySkip && !world.roles.isRolledBack()) {
             world.fail(this + " receives " + message + " without its predecessor, after " + last);
+        }
+        if (memory.isShared) {
+            world.consumerAudit.onMessage(host, message, maySkip);
         }
         checkNote(message);
         if (!world.producers.isEmpty() && header.receipt().sequence() < Watermark.of(reader.control())) {

@@ -19,6 +19,9 @@ final class Roles {
     /** The sites at which the operator has ever asked for a new epoch. */
     private final Set<Host> promoted = new HashSet<>();
 
+    /** The first reign of each added site. An empty site cannot know that its only source is in a drill. */
+    private final Map<Host, Reign> joined = new HashMap<>();
+
     private boolean isRolledBack;
 
     Roles(final World world) {
@@ -29,6 +32,10 @@ final class Roles {
         promoted.add(host);
     }
 
+    int reignCount() {
+        return reigns.size();
+    }
+
     /** Returns whether a site has ever got an older directory. */
     boolean isRolledBack() {
         return isRolledBack;
@@ -37,6 +44,9 @@ final class Roles {
     void onRollback(final Host host) {
         isRolledBack = true;
         reigns.values().stream().filter(reign -> reign.host.equals(host)).forEach(reign -> reign.isRolledBack = true);
+        if (host.holdings.twinReign != null) {
+            host.holdings.twinReign.isRolledBack = true;
+        }
         onReplaced(host);
     }
 
@@ -70,12 +80,16 @@ final class Roles {
         }
         site.state = state;
         site.reign = state == null ? null : reigns.computeIfAbsent(state.epoch().id(), _ -> begin(host, state.epoch()));
+        if (host.isLate && before == null) {
+            joined.put(host, site.reign);
+        }
         site.durableReign =
                 durable == null ? before : reigns.get(durable.epoch().id());
         if (before != null && before.isAfter(site.durableReign)) {
             world.fail(host + " goes back from " + before + " to " + site.durableReign);
         } else if (state != null && !isRolledBack) {
             checkRole(host, state, site.reign);
+            world.siteAudit.checkGrant(host);
         }
     }
 
@@ -83,7 +97,7 @@ final class Roles {
         final Reign reign = new Reign(reigns.size(), host, epoch.cause(), reigns.get(epoch.parent()));
         world.trace(
                 reign + " begins by " + epoch.cause() + " at frame " + epoch.sequence() + ", after " + reign.parent);
-        reign.mayLackMessages = host.holdings.isDamaged && epoch.cause() != Epoch.Cause.SWITCHOVER;
+        reign.mayLackMessages = (host.holdings.isDamaged || host.isLate) && epoch.cause() != Epoch.Cause.SWITCHOVER;
         if (epoch.cause() == Epoch.Cause.SWITCHOVER) {
             reign.parent.isHandedOver = true;
             checkRole(reign.parent.host, reign.parent.host.holdings.state, reign.parent.host.holdings.reign);
@@ -98,7 +112,9 @@ final class Roles {
     }
 
     private void checkRole(final Host host, final SiteState state, final Reign reign) {
-        if (state == null || isRolledBack) {
+        if (state == null
+                || isRolledBack
+                || (host.holdings.twinReign != null && host.holdings.twinReign.parent.equals(reign))) {
             return;
         }
         final Reign latest = state.role().fence() == null
@@ -110,7 +126,7 @@ final class Roles {
                 && reign.host.equals(host)
                 && promoted.stream().allMatch(host::equals)) {
             world.fail("the original at " + host + " has become a copy");
-        } else if (latest.host.isDrilled && !host.isDrilled) {
+        } else if (latest.host.isDrilled && !host.isDrilled && !latest.equals(joined.get(host))) {
             world.fail(host + " obeys " + latest + ", which is a drill");
         }
     }

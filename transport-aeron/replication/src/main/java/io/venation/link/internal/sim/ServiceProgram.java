@@ -8,6 +8,7 @@ import java.util.List;
 final class ServiceProgram extends Program {
     final boolean rewinds;
     final boolean restarts;
+    final List<Host> peers;
 
     private Site site;
 
@@ -15,6 +16,7 @@ final class ServiceProgram extends Program {
         super(world, host, "run" + (rewinds ? " --rewind" : "") + (restarts ? " --restart" : ""));
         this.rewinds = rewinds;
         this.restarts = restarts;
+        peers = world.listed(host);
     }
 
     @Override
@@ -30,8 +32,9 @@ final class ServiceProgram extends Program {
                         host.retention,
                         Host.SEGMENT_FRAMES,
                         this::log),
-                world.peers(host).stream()
-                        .map(peer -> new Site.Peer(peer.name, world.network.dialer(this, peer)))
+                peers.stream()
+                        .map(peer -> new Site.Peer(
+                                world.hasKeys ? peer.name : peer.address, world.network.dialer(this, peer)))
                         .toList()));
         world.network.listen(this, site.source()::accept);
     }

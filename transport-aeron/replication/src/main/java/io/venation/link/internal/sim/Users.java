@@ -26,7 +26,7 @@ final class Users {
             return;
         }
         nextMs = world.soon(200);
-        final Host host = world.any(world.hosts);
+        final Host host = chooseHost();
         final Holdings site = host.holdings;
         if (site.reign == null) {
             return;
@@ -35,13 +35,30 @@ final class Users {
             hold(host);
         }
         final List<WriterProgram> writers = host.running(WriterProgram.class);
-        if (!writers.isEmpty() && world.chance(writers.getFirst().result() == null ? 8 : 50)) {
+        if (!writers.isEmpty()
+                && world.nowMs() >= host.patientUntilMs
+                && world.chance(writers.getFirst().result() == null ? 8 : 50)) {
             writers.getFirst().stop();
         } else if (writers.isEmpty() && (site.isOriginal() || world.chance(30)) && !host.isLocked()) {
             new WriterProgram(world, host, world.random.nextInt(world.hosts.size()), 5 + world.random.nextInt(60))
                     .start();
         } else if (world.chance(40)) {
             read(host);
+        }
+    }
+
+    /** With more sites, the original would be idle most of the time. */
+    private Host chooseHost() {
+        final List<Host> originals =
+                world.hosts.stream().filter(host -> host.holdings.isOriginal()).toList();
+        return world.any(world.isOperated && !originals.isEmpty() && world.plans(25) ? originals : world.hosts);
+    }
+
+    /** Runs the shared consumer to the end of a site's stream. */
+    void consume(final Host host) {
+        if (host.holdings.reign != null) {
+            host.stop(ReaderProgram.class);
+            new ReaderProgram(world, host, shared).readAll();
         }
     }
 
@@ -74,8 +91,8 @@ final class Users {
     /** Stops all applications. */
     void finish() {
         for (final Host host : world.hosts) {
-            host.running(WriterProgram.class).forEach(Program::stop);
-            host.running(ReaderProgram.class).forEach(Program::stop);
+            host.stop(WriterProgram.class);
+            host.stop(ReaderProgram.class);
         }
     }
 
@@ -105,6 +122,7 @@ final class Users {
                 : Streams.difference(world, last);
         if (missing == null) {
             world.audit.requireSafeMessages(last);
+            consume(original);
         }
         return missing == null;
     }

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Contains the time, the sites and the processes of one run. One thread. */
 final class World implements AutoCloseable {
@@ -20,12 +21,28 @@ final class World implements AutoCloseable {
 
     final SplittableRandom random;
     final FrameKernels kernels = Kernels.select();
+
+    /** The sites that belong to the link now. */
     final List<Host> hosts = new ArrayList<>();
+
+    /** Also contains the retired sites and the clones. */
+    final List<Host> machines = new ArrayList<>();
+
     final List<Program> programs = new ArrayList<>();
     final Network network = new Network(this);
     final Messages messages = new Messages();
     final Audit audit = new Audit(this);
     final Roles roles = new Roles(this);
+    final SiteAudit siteAudit = new SiteAudit(this);
+    final ConsumerAudit consumerAudit = new ConsumerAudit(this);
+
+    /** Makes the choices of the {@link Fleet}, so that they change no other run. */
+    final SplittableRandom plan;
+
+    /** Whether the run has faults that the {@link Fleet} causes. */
+    final boolean isOperated;
+
+    final boolean hasKeys;
 
     /** Whether the sites run {@code link run}, or else {@code link source} and {@code link sink}. */
     final boolean hasService;
@@ -62,28 +79,42 @@ final class World implements AutoCloseable {
         if (new SplittableRandom(seed + 93_000).nextInt(5) == 0) {
             LongStream.range(0, 3).forEach(id -> producers.add(new Producer(this, id)));
         }
+        plan = new SplittableRandom(seed + 211_000);
+        final boolean mayOperate = plans(60);
         for (final LinkFault kind : LinkFault.values()) {
             final int percent = switch (kind) {
                 case ROLLBACK -> 10;
-                case RETENTION -> 25;
+                case RETENTION, CLONES -> 25;
+                case PERMISSIONS, ONE_WAY -> 35;
                 case FAILOVER, DAMAGE -> 70;
                 default -> 50;
             };
-            if (chance(percent) && possible.contains(kind)) {
+            if ((kind.isOperation() ? plans(percent) && mayOperate : chance(percent)) && possible.contains(kind)) {
                 faults.add(kind);
             }
         }
-        final int shape = random.nextInt(4);
+        isOperated = faults.stream().anyMatch(LinkFault::isOperation);
+        if (plans(30) && isOperated && possible.contains(LinkFault.RETENTION)) {
+            faults.add(LinkFault.RETENTION);
+        }
+        final int shape = Math.max(random.nextInt(4), plans(50) && isOperated ? 2 : 0);
         isChain = shape == 3;
-        hasService = chance(50);
+        hasService = chance(50) || isOperated;
         holds = chance(50) && has(LinkFault.RETENTION);
-        for (final String name : shape < 2 ? List.of("a", "b") : List.of("a", "b", "c")) {
-            hosts.add(new Host(this, name));
+        while (hosts.size() < (shape < 2 ? 2 : 3)) {
+            hosts.add(newMachine());
         }
         hosts.getFirst().creates = true;
         hosts.getLast().isDrilled = hasService && shape == 2 && chance(30);
+        if (has(LinkFault.PERMISSIONS) && shape >= 2) {
+            hosts.get(1 + plan.nextInt(2)).isDrilled = true;
+        }
+        final List<Host> readOnly =
+                hosts.stream().filter(host -> host.isDrilled).toList();
+        hasKeys = isOperated && (plans(30) || has(LinkFault.PERMISSIONS) || !readOnly.isEmpty());
         trace(hosts.size() + " sites" + (isChain ? " in a chain" : "") + (hasService ? " with services" : "")
-                + (hosts.getLast().isDrilled ? " and a drill" : "") + (compresses ? ", compressed" : "")
+                + (hasKeys ? " and keys" : "") + (readOnly.isEmpty() ? "" : ", read-only " + readOnly)
+                + (compresses ? ", compressed" : "")
                 + (producers.isEmpty() ? "" : ", with producers") + ", "
                 + faults);
     }
@@ -92,12 +123,29 @@ final class World implements AutoCloseable {
         return faults.contains(kind);
     }
 
-    /** Returns the sites to which a service connects. */
+    Host newMachine() {
+        // The audit of a promotion searches its output for these addresses.
+        machines.add(new Host(this, (isOperated ? "site-" : "") + (char) ('a' + machines.size())));
+        return machines.getLast();
+    }
+
+    /** Returns the addresses to which a service connects. */
+    List<Host> listed(final Host host) {
+        return Stream.concat(
+                        peers(host).stream().filter(peer -> !host.unlisted.contains(peer)), host.alsoListed.stream())
+                .toList();
+    }
+
+    /** Returns the sites in a complete list of peers. */
     List<Host> peers(final Host host) {
         return hosts.stream()
                 .filter(other ->
                         !other.equals(host) && (!isChain || Math.abs(hosts.indexOf(other) - hosts.indexOf(host)) == 1))
                 .toList();
+    }
+
+    boolean plans(final int percent) {
+        return plan.nextInt(100) < percent;
     }
 
     long nowMs() {
@@ -155,6 +203,6 @@ final class World implements AutoCloseable {
     public void close() {
         failure = "ended";
         List.copyOf(programs).forEach(Program::kill);
-        hosts.forEach(host -> host.disk.close());
+        machines.forEach(host -> host.disk.close());
     }
 }

@@ -10,6 +10,7 @@ import java.lang.classfile.CodeBuilder;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.util.EnumSet;
+import java.util.Set;
 import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +23,7 @@ final class LinkSimulationTest {
     private static final int SEED_COUNT = Integer.getInteger("venation.link.seeds", 200);
     private static final int QUICK_SEED_COUNT = Math.min(10, SEED_COUNT);
     private static final int REPEAT_INTERVAL = 20;
+    private static final Set<LinkFault> WITH_FIXED_SITES = EnumSet.range(LinkFault.KILLS, LinkFault.ROLLBACK);
 
     private static LinkSimulation.Result run(final long seed) {
         return LinkSimulation.run(seed, EnumSet.allOf(LinkFault.class), null);
@@ -75,7 +77,7 @@ final class LinkSimulationTest {
                 2_570_700_168_942_747_586L
             })
     void shouldKeepGuaranteesInRareRuns(final long seed) {
-        assertNull(run(seed).failure());
+        assertNull(LinkSimulation.run(seed, WITH_FIXED_SITES, null).failure());
     }
 
     @Test
