@@ -123,6 +123,10 @@ final class Holdings {
             for (final JournalFork fork : JournalFork.list(host.directory())) {
                 generation = fork.generation();
                 count = generation > known ? Math.min(count, fork.messageNumber()) : count;
+                if (generation > known && (isDamaged || world.siteAudit.hasTwinMessage(host))) {
+                    // Wrong frames need a rewind within an epoch, and the shared consumer must read their replacements.
+                    world.consumerAudit.beforeCommit(host, fork.messageNumber());
+                }
             }
         } catch (final IOException _) {
             // a fork that cannot be read excuses nothing

@@ -16,6 +16,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs simulated links, and shows that the audit finds faults that the release a1c51b39 has. */
@@ -86,7 +87,7 @@ final class LinkSimulationTest {
                         "io.venation.journal.PeerStatus",
                         "proof(",
                         code -> code.lconst_0().lreturn())
-                .assertFound(6, "is acknowledged with replicated=");
+                .assertFound(23, "is acknowledged with replicated=");
     }
 
     @Test
@@ -96,7 +97,7 @@ final class LinkSimulationTest {
                         "io.venation.journal.FrameJournal",
                         "recover(Ljava/nio/file/Path;",
                         code -> code.iconst_1().ireturn())
-                .assertFound(52, "without an error");
+                .assertFound(53, "without an error");
     }
 
     @Test
@@ -107,7 +108,7 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.sink.Failback",
                         "relation(",
                         code -> code.getstatic(relation, "NEWER", relation).areturn())
-                .assertFound(77, "goes back");
+                .assertFound(87, "goes back");
     }
 
     @Test
@@ -135,7 +136,7 @@ final class LinkSimulationTest {
     @Test
     void shouldFindAcknowledgementsIntoDeletedSegment() throws ReflectiveOperationException {
         new PlantedBug("io.venation.journal.Segment", "requireInPlace(", CodeBuilder::return_)
-                .assertFound(93, "is acknowledged");
+                .assertFound(258, "is acknowledged");
     }
 
     @Test
@@ -162,5 +163,35 @@ final class LinkSimulationTest {
                         "toAnnounce(",
                         code -> code.loadConstant(Watermark.ALL).lreturn())
                 .assertFound(18, "is below the watermark");
+    }
+
+    /** Each method decides on one rule between sites, and gets a constant result. */
+    @ParameterizedTest
+    @Tag("slow")
+    @CsvSource({
+        "link.internal.peer.Follower, hasAwaitedFrames(, true, 309, is acknowledged with replicated=",
+        "journal.PeerStatus, sharesIdentity(, false, 231, is acknowledged with replicated=",
+        "link.internal.peer.Peer, mayPromote(, true, 141, a read-only site has moved",
+        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 52, records a gap",
+        "journal.internal.SharedPosition, hasPassed(, false, 40, moves the shared consumer"
+    })
+    void shouldFindBrokenRule(
+            final String className, final String method, final boolean result, final long seed, final String failure)
+            throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation." + className,
+                        method,
+                        code -> code.loadConstant(result ? 1 : 0).ireturn())
+                .assertFound(seed, failure);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFindRefusalThatHidesTheSwitchover() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.link.internal.site.Succession",
+                        "whereabouts(",
+                        code -> code.loadConstant("").areturn())
+                .assertFound(346, "has stepped down");
     }
 }
