@@ -38,7 +38,8 @@ final class JournalEpochs {
 
     /** See {@link FrameJournal#nextEpoch}. */
     Epoch next(final UUID id, final Epoch.Cause cause, final long nowMs) throws IOException {
-        if (cause == Epoch.Cause.TAKE_OVER && control.content() == StreamContent.MESSAGES) {
+        if (cause == Epoch.Cause.TAKE_OVER
+                && (control.content() == StreamContent.MESSAGES || !control.isContentDecided())) {
             requireLastFrame();
         }
         final UUID own = id == null ? newId(nowMs) : id;

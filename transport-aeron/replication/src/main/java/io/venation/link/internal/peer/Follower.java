@@ -5,7 +5,6 @@ import io.venation.journal.PeerStatus;
 import io.venation.journal.StreamContent;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Watermark;
-import io.venation.link.internal.Trust;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.wire.FollowRequest;
 import java.io.IOException;
@@ -16,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 public final class Follower {
     private static final long LATE_CHECK_NS = TimeUnit.SECONDS.toNanos(1);
 
-    enum State {
+    private enum State {
         /** It lacks frames for which a writer can still wait. Acknowledgements are cumulative, so none of its frames count. */
         LATE,
         COUNTING,
@@ -26,8 +25,7 @@ public final class Follower {
 
     public final Peer peer;
 
-    final long directoryTag;
-    final long keyTag;
+    final Identity identity;
     final long process;
 
     private final Peers all;
@@ -38,15 +36,14 @@ public final class Follower {
     Follower(final Peers all, final Peer peer, final FollowRequest request, final long next) throws IOException {
         this.all = all;
         this.peer = peer;
-        directoryTag = request.site().tag();
-        keyTag = peer.key();
+        identity = peer.identity(request.site());
         process = request.process();
         first = request.isEmpty() || next != request.next()
                 ? next
                 : request.site().first();
         checkedNs = all.env.clock().nanoTime();
-        final boolean continues =
-                peer.entry().hasIdentity(directoryTag, keyTag) && peer.entry().confirmed() >= first;
+        final boolean continues = peer.entry().hasIdentity(identity.directory(), identity.key())
+                && peer.entry().confirmed() >= first;
         state = continues || hasAwaitedFrames() ? State.COUNTING : State.LATE;
     }
 
@@ -65,13 +62,6 @@ public final class Follower {
         }
     }
 
-    /** Returns whether another lane or report has the name, the key or the directory of this one. */
-    boolean isSite(final Peer other, final long otherDirectory, final long otherKey) {
-        return peer.name.equals(other.name)
-                || (directoryTag != 0 && directoryTag == otherDirectory)
-                || (keyTag != Trust.NO_KEY && keyTag == otherKey);
-    }
-
     void replace() {
         state = State.REPLACED;
     }
@@ -83,8 +73,8 @@ public final class Follower {
     /** Stores that the peer has the frames before a sequence, and returns the position that counts. Allocates nothing while they count. */
     public long confirm(final long end, final UUID epochId) throws IOException {
         final PeerStatus entry = peer.entry();
-        if (!entry.hasIdentity(directoryTag, keyTag)) {
-            all.identify(peer, directoryTag, keyTag);
+        if (!entry.hasIdentity(identity.directory(), identity.key())) {
+            all.identify(peer, identity.directory(), identity.key());
         }
         if (state == State.LATE && all.env.clock().nanoTime() - checkedNs >= LATE_CHECK_NS) {
             checkedNs = all.env.clock().nanoTime();

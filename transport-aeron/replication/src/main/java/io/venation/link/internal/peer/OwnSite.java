@@ -5,6 +5,7 @@ import io.venation.journal.JournalGap;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.Role;
 import io.venation.link.internal.Trust;
+import io.venation.link.internal.wire.FollowReply;
 import io.venation.link.internal.wire.Provenance;
 import io.venation.link.internal.wire.SiteFacts;
 import java.io.IOException;
@@ -86,14 +87,18 @@ public final class OwnSite {
                 best.original());
     }
 
-    /** Notes that the journal is a prefix of a source, and has its epoch. The original is null if the source is a copy. */
-    public void follow(final Provenance source, final Peer original) throws IOException {
+    /** Notes that the journal is a prefix of a source, and has its epoch. */
+    public void follow(final Peer source, final FollowReply reply) throws IOException {
         final SiteFacts facts = established();
+        final UUID epochId = control.state().epoch().id();
+        final boolean isNews = source.key() != Trust.NO_KEY
+                && (reply.isOriginal() || !best.original().epochId().equals(epochId));
         store(
-                facts.with(facts.provenance().continuedBy(source, control.written(), true)),
-                original == null || original.key() == Trust.NO_KEY
-                        ? best.original()
-                        : new SiteFile.Original(control.state().epoch().id(), original.name, original.key()));
+                facts.with(facts.provenance()
+                        .continuedBy(source.provenance(reply.site(), reply.isOriginal()), control.written(), true)),
+                isNews
+                        ? new SiteFile.Original(epochId, source.name, source.key(), reply.isOriginal())
+                        : best.original());
     }
 
     /** Returns whether the original of this epoch is known to be another site. A site can change its name or its key. */
@@ -102,8 +107,7 @@ public final class OwnSite {
             final SiteFile.Original known = current().original();
             return control.state().role() instanceof Role.HandedOver
                     || (known.epochId().equals(control.state().epoch().id())
-                            && !known.name().equals(name)
-                            && known.key() != key);
+                            && (known.name().equals(name) || known.key() == key) != known.isThatSite());
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -62,6 +62,10 @@ public final class Peer {
         return reportedMs;
     }
 
+    Identity identity(final SiteFacts site) {
+        return new Identity(name, site.tag(), key());
+    }
+
     long key() {
         return all.env.trust().key(name);
     }
@@ -111,7 +115,7 @@ public final class Peer {
     /** Takes a report of this stream. */
     public void onReport(final Report.Journal other, final Dialect dialect) throws IOException {
         if (journal == null && !entry().isIdentified()) {
-            all.rename(this, other.site().tag());
+            all.introduce(this, identity(other.site()));
         }
         journal = other;
         reportedMs = all.env.epochClock().time();

@@ -25,6 +25,27 @@ public final class Peers {
 
     private static final int PROCESS_LIMIT = 4 * JournalControl.PEER_LIMIT;
 
+    /** One process of a site. */
+    private static final class Instance {
+        final long id;
+        final Identity identity;
+
+        long lastRequest;
+
+        /** How often it has made a request after a later process of the same site. */
+        int returnCount;
+
+        Instance(final long id, final Identity identity) {
+            this.id = id;
+            this.identity = identity;
+        }
+
+        /** One request can have been on its way while the process ended. */
+        boolean hasOutlivedOthers() {
+            return returnCount > 1;
+        }
+    }
+
     public final OwnSite own;
 
     final Environment env;
@@ -36,8 +57,10 @@ public final class Peers {
     private final Map<String, Peer> byName = new LinkedHashMap<>();
     private final List<Follower> followers = new ArrayList<>();
 
-    /** The processes that have opened a lane, in the order of their first one. */
-    private final List<Long> processes = new ArrayList<>();
+    /** The processes that have requested the stream, in the order of their first request. */
+    private final List<Instance> processes = new ArrayList<>();
+
+    private long requestCount;
 
     /** By name: when two processes have last claimed to be that site. */
     private final Map<String, Long> duplicatesNs = new HashMap<>();
@@ -82,32 +105,56 @@ public final class Peers {
     }
 
     /**
-     * Registers a lane that begins at a frame. It replaces the former lane of the site, which can have restarted. If the replaced process
-     * returns, two run at once. The earlier one then keeps the lane, and this method throws for the later one.
+     * Notes a request. A new process of a site usually follows a restart. If the earlier one keeps returning, both run. That one then keeps
+     * its lane, and this method throws for the later one.
      */
-    public Follower enter(final Peer peer, final FollowRequest request, final long next) throws IOException {
-        final Follower added = new Follower(this, peer, request, next);
-        final int age = processes.indexOf(added.process);
-        final List<Follower> former = followers.stream()
-                .filter(other -> other.isSite(peer, added.directoryTag, added.keyTag))
+    public void admit(final Peer peer, final FollowRequest request) {
+        if (request.process() == 0) {
+            return;
+        }
+        final Identity identity = peer.identity(request.site());
+        final List<Instance> same = processes.stream()
+                .filter(other -> other.identity.overlaps(identity))
                 .toList();
-        for (final Follower other : former) {
-            if (age >= 0 && other.process != added.process) {
-                final boolean isLater = age > processes.indexOf(other.process);
-                final Peer staying = isLater ? other.peer : peer;
-                duplicatesNs.put(staying.name, env.clock().nanoTime());
-                staying.alert(Alert.DUPLICATE);
-                if (isLater) {
-                    throw new SessionException(Alert.DUPLICATE.text(peer.name, stream));
-                }
+        final Instance asker = same.stream()
+                .filter(other -> other.id == request.process())
+                .findAny()
+                .orElseGet(() -> new Instance(request.process(), identity));
+        final int index = same.indexOf(asker);
+        final long former = asker.lastRequest;
+        asker.lastRequest = ++requestCount;
+        if (index < 0) {
+            processes.add(asker);
+            processes.subList(0, Math.max(0, processes.size() - PROCESS_LIMIT)).clear();
+            return;
+        }
+        for (final Instance earlier : same.subList(0, index)) {
+            if (earlier.hasOutlivedOthers()
+                    && followers.stream().anyMatch(follower -> follower.process == earlier.id)) {
+                onDuplicate(named(earlier.identity.name()));
+                throw new SessionException(Alert.DUPLICATE.text(peer.name, stream));
             }
         }
-        if (age < 0 && added.process != 0) {
-            processes.add(added.process);
-            processes.subList(0, Math.max(0, processes.size() - PROCESS_LIMIT)).clear();
+        if (same.stream().skip(index + 1L).anyMatch(later -> later.lastRequest > former)) {
+            asker.returnCount++;
+            if (asker.hasOutlivedOthers()) {
+                onDuplicate(peer);
+            }
         }
-        former.forEach(Follower::replace);
-        followers.removeAll(former);
+    }
+
+    private void onDuplicate(final Peer peer) {
+        duplicatesNs.put(peer.name, env.clock().nanoTime());
+        peer.alert(Alert.DUPLICATE);
+    }
+
+    /** Registers a lane that begins at a frame. It replaces the former lane of the site. */
+    public Follower enter(final Peer peer, final FollowRequest request, final long next) throws IOException {
+        final Follower added = new Follower(this, peer, request, next);
+        followers.stream()
+                .filter(other -> other.identity.overlaps(added.identity))
+                .forEach(Follower::replace);
+        followers.removeIf(Follower::isReplaced);
         followers.add(added);
         return added;
     }
@@ -116,11 +163,10 @@ public final class Peers {
         followers.remove(follower);
     }
 
-    /** Gives the entry of a site that only reports its identity, unless a lane has that identity. */
-    void rename(final Peer peer, final long directoryTag) throws IOException {
-        final long key = peer.key();
-        if (followers.stream().noneMatch(other -> other.isSite(peer, directoryTag, key))) {
-            identify(peer, directoryTag, key);
+    /** Identifies a site by its report, unless it has a lane. */
+    void introduce(final Peer peer, final Identity identity) throws IOException {
+        if (followers.stream().noneMatch(other -> other.identity.overlaps(identity))) {
+            identify(peer, identity.directory(), identity.key());
         }
     }
 

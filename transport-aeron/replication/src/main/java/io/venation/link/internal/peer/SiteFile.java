@@ -30,7 +30,7 @@ import java.util.zip.CRC32C;
  * </pre>
  *
  * @param commit   rises with each change.
- * @param original the last one that this site has followed directly.
+ * @param original what this site has learned of the original from its sources.
  */
 record SiteFile(long commit, UUID streamId, SiteFacts facts, Original original, boolean isBound) {
     private static final long MAGIC = 0x56454e53454c4601L;
@@ -38,9 +38,9 @@ record SiteFile(long commit, UUID streamId, SiteFacts facts, Original original, 
     private static final int CONTENT_OFFSET = BINDING_OFFSET + 3 * Long.BYTES;
     private static final int LENGTH_LIMIT = 4_096;
 
-    /** The original of an epoch. */
-    record Original(UUID epochId, String name, long key) {
-        static final Original NONE = new Original(SiteFacts.NO_ID, "", Trust.NO_KEY);
+    /** Names the original of an epoch or, at a site that has followed only copies, one site that is not the original. */
+    record Original(UUID epochId, String name, long key, boolean isThatSite) {
+        static final Original NONE = new Original(SiteFacts.NO_ID, "", Trust.NO_KEY, false);
     }
 
     /** Returns null if the file is missing or damaged. */
@@ -65,7 +65,7 @@ record SiteFile(long commit, UUID streamId, SiteFacts facts, Original original, 
                 in.readLong(),
                 Fields.readId(in),
                 SiteFacts.read(in),
-                new Original(Fields.readId(in), in.readUTF(), in.readLong()),
+                new Original(Fields.readId(in), in.readUTF(), in.readLong(), in.readBoolean()),
                 Arrays.equals(binding(path, index), Arrays.copyOfRange(bytes, BINDING_OFFSET, CONTENT_OFFSET)));
     }
 
@@ -86,6 +86,7 @@ record SiteFile(long commit, UUID streamId, SiteFacts facts, Original original, 
                 Fields.writeId(out, original.epochId());
                 out.writeUTF(original.name());
                 out.writeLong(original.key());
+                out.writeBoolean(original.isThatSite());
             });
             StoreFiles.write(file, ByteBuffer.wrap(bytes).putInt(Long.BYTES, checksum(bytes)), 0);
             if (!birth(pending).equals(birth)) { // a file system without birth times reports the last write instead

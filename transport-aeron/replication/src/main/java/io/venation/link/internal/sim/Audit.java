@@ -36,6 +36,7 @@ final class Audit {
             case FollowReplyDecoder.TEMPLATE_ID -> {
                 world.roles.observe(host);
                 replies.put(server, site.reign);
+                server.peerHost.holdings.isRelayed |= host.isDrilled || (site.isRelayed && !site.isOriginal());
                 world.siteAudit.onReply(server);
             }
             case FollowRequestDecoder.TEMPLATE_ID -> {
@@ -53,6 +54,11 @@ final class Audit {
                         .wrapAndApplyHeader(message, 0, new MessageHeaderDecoder())
                         .next());
                 onReport(host, replies.get(server));
+                final Host source = server.program.host;
+                site.isRelayed = source.isDrilled || (source.holdings.isRelayed && !source.holdings.isOriginal());
+                if (!site.isRelayed) {
+                    site.unrelayed.or(site.everDurable);
+                }
                 world.siteAudit.checkOriginal(host);
             }
             default -> {}

@@ -171,6 +171,7 @@ final class Fleet {
         final Reign reign = from.holdings.reign;
         site.forget();
         site.twinReign = from.holdings.isOriginal() ? new Reign(reign.index, host, null, reign) : null;
+        site.isRelayed = from.holdings.isRelayed;
         site.consumer.inherit(from.holdings.consumer);
         world.roles.read(host);
 

@@ -33,6 +33,12 @@ final class Holdings {
 
     boolean isDamaged;
 
+    /** Whether its last source is a read-only site, or is behind one. */
+    boolean isRelayed;
+
+    /** The ids that it has reported to any other source. Only they may return to the original without a proof. */
+    final BitSet unrelayed = new BitSet();
+
     /** The reign of the writers here, since the site got a copy of the original's directory. Otherwise null. */
     Reign twinReign;
 

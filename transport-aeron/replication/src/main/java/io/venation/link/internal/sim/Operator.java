@@ -196,7 +196,11 @@ final class Operator {
         // No guarantee covers what a site has done with an older directory.
         final boolean startsAgain = world.roles.isRolledBack() && ++copyRemedyCount > 1;
         for (final Host host : world.hosts) {
-            if (!host.equals(original) && (startsAgain || hasGivenUpOriginal(host) || needsNewDirectory(host))) {
+            if (!host.equals(original)
+                    && (startsAgain
+                            || Streams.hasDrillMessage(world, host, original)
+                            || hasGivenUpOriginal(host)
+                            || needsNewDirectory(host))) {
                 replace(host);
             } else if (hasConflict && !host.equals(original)) {
                 host.advice.add(CONFLICT); // in a chain, the other original sees no conflict itself

@@ -56,6 +56,9 @@ final class Streams {
                     && !world.roles.isRolledBack()) {
                 final BitSet other = read(world, copy);
                 other.and(original.holdings.everDurable);
+                if (copy.holdings.isRelayed) {
+                    other.and(copy.holdings.unrelayed);
+                }
                 if (world.has(LinkFault.RETENTION)) {
                     other.clear(0, own.isEmpty() ? world.messages.count() : own.nextSetBit(0));
                 }
@@ -66,6 +69,14 @@ final class Streams {
             }
         }
         return null;
+    }
+
+    /** Returns whether a site has a message from a clone of the original's directory, and the original lacks it. */
+    static boolean hasDrillMessage(final World world, final Host host, final Host original) {
+        return world.siteAudit.hasTwinMessage(host)
+                && read(world, host).stream()
+                        .anyMatch(id ->
+                                world.messages.get(id).reign.cause == null && !original.holdings.everDurable.get(id));
     }
 
     private static Message firstBeyond(final World world, final BitSet ids, final BitSet others) {

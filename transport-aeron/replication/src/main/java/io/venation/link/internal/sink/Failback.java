@@ -211,7 +211,7 @@ final class Failback {
                 && lane.dialect().hasEpochs()
                 && relation() == Lineage.Relation.SAME
                 && reply.durable() < stream.journal().next()) {
-            return new SessionException(lane.origin() + " lacks frames that this site has");
+            return new SessionException(lane.origin() + " lacks frames that this site has" + foreignRemedy());
         }
         if (!isLowEqual) {
             return refusal(
@@ -230,7 +230,7 @@ final class Failback {
                 && fork == reply.durable()
                 && fork < epochFork) {
             return new SessionException(lane.origin() + " lacks " + framesFrom(fork)
-                    + ", which this site has. If it has lost them for good, fail over to this site");
+                    + ", which this site has. If it has lost them for good, fail over to this site" + foreignRemedy());
         }
         if (relation == Lineage.Relation.SAME
                 ? !isDamagedCopy(fork) && !isForeign(fork)
@@ -244,6 +244,12 @@ final class Failback {
     private boolean isForeign(final long fork) throws IOException {
         final Provenance own = stream.peers().own.provenance();
         return own.end() <= fork && reply.isOriginal() && lane.provenance().end() > fork;
+    }
+
+    private String foreignRemedy() throws IOException {
+        return stream.peers().own.provenance().end() < stream.journal().next()
+                ? ". They have come through a site that may not promote the stream. If they are from a drill, choose a new directory"
+                : "";
     }
 
     private String remedyWithoutRewind(final Lineage.Relation relation) {

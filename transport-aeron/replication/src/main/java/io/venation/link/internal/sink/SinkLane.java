@@ -392,7 +392,11 @@ final class SinkLane extends Lane {
         }
         failback.follow();
         final OwnSite own = stream.peers().own;
-        own.follow(provenance(), reply.isOriginal() ? source : null);
+        if (dialect().hasEpochs()) {
+            own.follow(source, reply);
+        } else {
+            own.expect(provenance(), true); // such a source does not tell whether it is the original
+        }
         // A repair without a proof must not change frames for which this site vouches.
         isTrusted = dialect().hasEpochs()
                 && own.provenance().end()

@@ -121,6 +121,7 @@ final class SourceLane extends Lane {
         stream.requireInPlace();
         comparison = new Comparison(this, source.env, stream, name, request);
         state = State.COMPARING;
+        stream.peers.admit(comparison.peer, request);
         dialect().requireReadable(stream.control, stream.name);
         if (request.isEmpty() && !stream.control.header().suite().equals(source.suite())) {
             dialect().requireLanes("copy a stream with another suite than the first stream of the source");
