@@ -100,7 +100,7 @@
     <field name="protocol" id="21" type="uint64" description="version of the last connection, 0 if unknown"/>
     <field name="alert" id="22" type="uint64" description="0, or the code of a disagreement about the original"/>
     <field name="isSource" id="23" type="uint64" description="1 if durable is the end that the site has announced as a source"/>
-        <field name="first" id="24" type="uint64" description="the site has received all frames from here on; only for the status"/>
+        <field name="first" id="24" type="uint64" description="upper 54 bits: the site has received all frames from here on. Lower bits: that number modulo 1,021"/>
         <field name="directoryTag" id="25" type="uint64" description="XOR of the halves of the id of its directory, 0 if it has none"/>
         <field name="keyTag" id="26" type="uint64" description="the upper 40 bits of the id of its key, and 24 bits of a checksum of the name and both tags"/>
   </sbe:message>

@@ -36,6 +36,8 @@ public final class PeerStatus {
     private static final NanoClock CLOCK = SystemNanoClock.INSTANCE;
 
     private static final long KEY_MASK = -1L << 24;
+    private static final int FIRST_CHECK_BITS = 10;
+    private static final int FIRST_MODULUS = 1_021;
 
     private static final String CUT = "... (the log has the rest)";
 
@@ -174,14 +176,19 @@ public final class PeerStatus {
         memory.fill((byte) 0);
     }
 
-    /** Returns the frame from which on the peer has received all frames, or 0 if it has not reported that. */
+    /** Returns the frame from which on the peer has received all frames: 0 if it has not reported that, its end if the value is damaged. */
     public long first() {
-        return get(PeerEntryEncoder.firstEncodingOffset());
+        final long word = get(PeerEntryEncoder.firstEncodingOffset());
+        return word == checkedFirst(word >>> FIRST_CHECK_BITS) ? word >>> FIRST_CHECK_BITS : confirmed();
+    }
+
+    private static long checkedFirst(final long sequence) {
+        return (sequence << FIRST_CHECK_BITS) | Long.remainderUnsigned(sequence, FIRST_MODULUS);
     }
 
     /** Sets the value of {@link #first()}. */
     public void first(final long sequence) {
-        set(PeerEntryEncoder.firstEncodingOffset(), sequence);
+        set(PeerEntryEncoder.firstEncodingOffset(), checkedFirst(sequence));
     }
 
     private void heard() {

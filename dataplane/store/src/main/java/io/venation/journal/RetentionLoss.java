@@ -24,7 +24,8 @@ record RetentionLoss(NavigableMap<String, Long> sites, NavigableMap<String, Long
     /** Examines the frames from {@code first} to before {@code end}. */
     static RetentionLoss of(final Path directory, final JournalControl control, final long first, final long end)
             throws IOException {
-        final RetentionLoss loss = new RetentionLoss(sitePositions(control), consumerPositions(directory, control));
+        final RetentionLoss loss =
+                new RetentionLoss(sitePositions(control, first), consumerPositions(directory, control));
         loss.sites.values().removeIf(sequence -> sequence >= end);
         if (loss.sites.isEmpty() && loss.consumers.isEmpty()) {
             return loss;
@@ -42,7 +43,7 @@ record RetentionLoss(NavigableMap<String, Long> sites, NavigableMap<String, Long
         return loss;
     }
 
-    private static NavigableMap<String, Long> sitePositions(final JournalControl control) {
+    private static NavigableMap<String, Long> sitePositions(final JournalControl control, final long first) {
         final SiteState state = control.state();
         final NavigableMap<String, Long> positions = new TreeMap<>();
         state.hold.sites().forEach(name -> positions.put(name, 0L));
@@ -56,7 +57,7 @@ record RetentionLoss(NavigableMap<String, Long> sites, NavigableMap<String, Long
                 positions.putIfAbsent(
                         peer.name(), peer.durable()); // a former source; this hint never decides a deletion
             } else if (!state.role().isCopy() || confirmed > 0) { // the other peers of a copy follow another site
-                positions.put(peer.name(), confirmed);
+                positions.put(peer.name(), peer.first() > first ? 0 : confirmed);
             }
         }
         return positions;

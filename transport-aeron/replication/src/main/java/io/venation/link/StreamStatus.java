@@ -156,7 +156,7 @@ public record StreamStatus(
                 warnings.add(
                         "another site has taken the stream over, in epoch "
                                 + state.role().fence().text()
-                                + ". This site acknowledges nothing until it follows that one. `venation link run` does that by itself, unless another warning says why not");
+                                + ". This site acknowledges nothing until it follows that one. `venation link run` does that by itself if it reaches that site as a --peer, unless another warning says why not");
             }
             if (state.role().grant() != null && state.role().fence() == null) {
                 warnings.add(

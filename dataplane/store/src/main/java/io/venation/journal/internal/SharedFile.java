@@ -11,9 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -175,7 +177,7 @@ public final class SharedFile {
         final SiteState state = page == null ? stateFor(offered) : stateFor(offered, page.position);
         final SharedPosition stored = page == null ? null : page.position.lower(generation, state);
         final long siteId = page == null ? ids.get().getLeastSignificantBits() : page.siteId;
-        final SharedPosition next = rule.apply(stored, offered.lower(generation, state), siteId);
+        final SharedPosition next = rule.apply(stored, offered.lower(generation, state), siteId ^ lockTag());
         if (next.equals(stored)) {
             return next;
         }
@@ -192,6 +194,13 @@ public final class SharedFile {
             control.add(Gauge.CONSUMER_CHANGES, 1);
         }
         return next;
+    }
+
+    /** A copied directory has the same stored id, but its commits must not pass for those of this site. */
+    private long lockTag() throws IOException {
+        final BasicFileAttributes lock = Files.readAttributes(own.resolve(LOCK_NAME), BasicFileAttributes.class);
+        return ((long) Objects.hashCode(lock.fileKey()) << Integer.SIZE)
+                ^ lock.creationTime().to(TimeUnit.NANOSECONDS);
     }
 
     private void create(final long siteId, final SharedPosition position) throws IOException {

@@ -38,12 +38,15 @@ public final class Follower {
         this.peer = peer;
         identity = peer.identity(request.site());
         process = request.process();
-        first = request.isEmpty() || next != request.next()
+        final long start = request.isEmpty() || next != request.next()
                 ? next
                 : request.site().first();
         checkedNs = all.env.clock().nanoTime();
-        final boolean continues = peer.entry().hasIdentity(identity.directory(), identity.key())
-                && peer.entry().confirmed() >= first;
+        final PeerStatus entry = peer.entry();
+        // The entry of an earlier release has no identity.
+        final boolean continues = (entry.hasIdentity(identity.directory(), identity.key()) || !entry.isIdentified())
+                && entry.confirmed() >= start;
+        first = continues ? Math.min(start, entry.first()) : start;
         state = continues || hasAwaitedFrames() ? State.COUNTING : State.LATE;
     }
 

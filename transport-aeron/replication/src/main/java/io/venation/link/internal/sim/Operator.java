@@ -163,6 +163,9 @@ final class Operator {
                     .orElse(null);
             if (latest != null) {
                 promote(latest, true);
+            } else if (world.roles.isRolledBack()) {
+                world.trace("only read-only sites still have the stream, so they get the permission");
+                world.hosts.forEach(host -> host.isDrilled = false);
             }
 
         } else if (original.advises("promote --force` there")

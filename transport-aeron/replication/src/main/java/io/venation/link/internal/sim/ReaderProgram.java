@@ -25,6 +25,9 @@ final class ReaderProgram extends Program {
     static final class Memory {
         final BitSet received = new BitSet();
 
+        /** The ids after which it has continued with a warning. A fork can replace the messages that follow them. */
+        private final BitSet skipped = new BitSet();
+
         /** Whether it has been told that it misses messages before the next one. */
         private boolean isWarned;
 
@@ -38,6 +41,7 @@ final class ReaderProgram extends Program {
         /** Continues where the consumer of a copied directory was. */
         void inherit(final Memory other) {
             received.or(other.received);
+            skipped.or(other.skipped);
             isWarned = other.isWarned;
             hasSkipped = other.hasSkipped;
         }
@@ -200,6 +204,7 @@ final class ReaderProgram extends Program {
                 ? message.previous == null
                         || memory.received.get(message.id)
                         || memory.received.get(message.previous.id)
+                        || memory.skipped.get(message.previous.id)
                 : last.equals(message.previous);
         // Another site can continue a shared consumer at any position.
         final boolean maySkip = memory.isWarned || (memory.isShared && (memory.hasSkipped || mayStartLate()));
@@ -208,6 +213,9 @@ final class ReaderProgram extends Program {
         }
         if (memory.isShared) {
             world.consumerAudit.onMessage(host, message, maySkip);
+        }
+        if (memory.isWarned && message.previous != null) {
+            memory.skipped.set(message.previous.id);
         }
         checkNote(message);
         if (!world.producers.isEmpty() && header.receipt().sequence() < Watermark.of(reader.control())) {

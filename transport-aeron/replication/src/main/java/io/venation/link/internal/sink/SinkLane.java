@@ -518,7 +518,7 @@ final class SinkLane extends Lane {
             report();
             work++;
         }
-        repair.peer(sourceDurable, isTrusted);
+        repair.peer(sourceDurable, isTrusted ? Long.MAX_VALUE : 0);
         work += repair.doWork() + consumers.doWork();
         return heads == null ? work : work + heads.doWork(sourceDurable);
     }

@@ -31,6 +31,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.agrona.CloseHelper;
 
@@ -97,8 +98,8 @@ public final class SinkStream implements AutoCloseable {
     /** The frame with which the source can continue, if it lacks the next one. Otherwise -1. */
     long keptFrom = -1;
 
-    /** The end of the journal at which a site allows a gap, or -1. */
-    private long gapStart = -1;
+    /** Decides whether a gap may begin at a frame. */
+    private LongPredicate allowsGap;
 
     /** The id that the directory gets with its journal. */
     private final UUID newId = UUID.randomUUID();
@@ -110,6 +111,7 @@ public final class SinkStream implements AutoCloseable {
         this.disks = disks;
         name = options.stream();
         this.options = options;
+        allowsGap = _ -> options.restarts() || hasLostAllFrames(journal.control());
         directory = options.directory();
         deduplicates = options.deduplicates();
         mayRewind = options.rewinds();
@@ -197,17 +199,17 @@ public final class SinkStream implements AutoCloseable {
 
     /** Allows a gap that begins at a frame, or none with -1. */
     public void allowGapAt(final long sequence) {
-        gapStart = sequence;
+        allowsGap = next -> next == sequence;
     }
 
-    /** Returns whether the source may skip frames. A copy that has lost all its frames continues as a new one does. */
+    /** Returns whether the source may skip frames. */
     boolean restarts() {
-        if (options.restarts() || journal == null) {
-            return options.restarts();
-        }
-        final JournalControl control = journal.control();
-        return journal.next() == gapStart
-                || (control.isCopy() && journal.next() == control.first() && journal.next() < control.expectedEnd());
+        return journal != null && allowsGap.test(journal.next());
+    }
+
+    /** Such a copy continues as a new one does, also without {@code --restart}. */
+    public static boolean hasLostAllFrames(final JournalControl control) {
+        return control.isCopy() && control.written() == control.first() && control.written() < control.expectedEnd();
     }
 
     public long keptFrom() {

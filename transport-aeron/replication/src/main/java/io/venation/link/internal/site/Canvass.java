@@ -190,6 +190,8 @@ final class Canvass {
             if (journal != null && journal.durable() > endOf(peer, journal)) {
                 warnings.add(peer.name + " has frames of another original, in epoch "
                         + journal.lineage().last().text() + ". They are given up");
+            } else if (journal != null && journal.isOriginal() && !silent.contains(peer.name)) {
+                warnings.add(peer.name + " still runs as the original. Data that it has not sent is given up");
             }
         }
         return warnings;

@@ -56,6 +56,11 @@ final class Following {
         return copy == null || copy.isReported();
     }
 
+    private boolean restarts() {
+        return stream.served != null
+                && (stream.site.options.restarts() || SinkStream.hasLostAllFrames(stream.served.control));
+    }
+
     private long end() {
         return stream.served == null ? 0 : stream.served.control.durable();
     }
@@ -68,7 +73,7 @@ final class Following {
         refusals.entrySet().removeIf(refusal -> isOutdated(refusal.getKey(), refusal.getValue()));
         final boolean heals = state != null && state.isWritable() && updateHealing();
         final SourceChoice choice = new SourceChoice(stream, state, heals ? healedEnd : -1);
-        final Site.Link afterGap = state != null && stream.site.options.restarts() ? afterGap(choice) : null;
+        final Site.Link afterGap = restarts() ? afterGap(choice) : null;
         final Site.Link best = afterGap != null
                 ? afterGap
                 : choice.best(
@@ -175,7 +180,7 @@ final class Following {
         // An original does not skip its own frames.
         final long keptFrom = copy.heals() ? -1 : copy.keptFrom();
         refusals.put(followed, new Refusal(lineageOf(followed), nowNs + RETRY_NS, end(), keptFrom));
-        if (keptFrom < 0 || !stream.site.options.restarts()) {
+        if (keptFrom < 0 || !restarts()) {
             stream.logOnce(copy.finalFailure().getMessage());
         }
         if (stream.served != null && copy.needsRewind() && stream.reportOf(followed) != null) {

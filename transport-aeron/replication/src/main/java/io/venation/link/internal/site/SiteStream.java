@@ -4,6 +4,7 @@ import io.venation.file.FileCommitter;
 import io.venation.frame.PrintableText;
 import io.venation.internal.PrivateFiles;
 import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
@@ -327,7 +328,11 @@ final class SiteStream implements AutoCloseable {
         }
         // While the state is being written, the original must not seem gone to its peers.
         final Report.Journal known = journal == null ? report.journal() : journal;
-        publish(known == null ? Report.Kind.UNKNOWN : Report.Kind.JOURNAL, known, journal != null, fault);
+        publish(
+                known == null ? Report.Kind.UNKNOWN : Report.Kind.JOURNAL,
+                known,
+                journal != null && served.control.hiddenFrom() == JournalControl.NOT_DAMAGED,
+                fault);
     }
 
     /** Only a current report answers the questions of the peers. */

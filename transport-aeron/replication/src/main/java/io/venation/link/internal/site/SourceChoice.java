@@ -93,8 +93,13 @@ final class SourceChoice {
                     || (report.kind() == Report.Kind.UNKNOWN && !report.site().isEmpty());
         }
         final long end = Math.min(peer.durable(), state.lineage.fork(peer.lineage(), Epoch::sequence));
-        final boolean willFollow =
-                state.lineage.relationOf(peer.lineage()) == Lineage.Relation.OLDER || peer.isFenced();
+        // During a change of the epoch, a peer is no source until both sites have entered the new one.
+        final Lineage.Relation relation = state.lineage.relationOf(peer.lineage());
+        final boolean willFollow = relation == Lineage.Relation.OLDER
+                || peer.isFenced()
+                || (state.role().fence() != null
+                        && relation != Lineage.Relation.CONFLICT
+                        && peerOf(link).vouchesForEpoch(peer.site()));
         return (isCandidate(link) || willFollow)
                 && peer.first() < sequence
                 && (isCandidate(link) ? peer.durable() : end) > stream.served.control.durable();

@@ -148,12 +148,20 @@ final class Succession {
         }
         final boolean isStalled = stalledNs >= STALL_NS;
         if (state.role().fence() != null) {
+            final String leader = heard.stream()
+                    .filter(peer -> peer.journal().isOriginal()
+                            && peer.journal()
+                                    .lineage()
+                                    .contains(state.role().fence().id()))
+                    .map(Heard::name)
+                    .findAny()
+                    .orElse(null);
             return isStalled
                     ? new Obstacle(
                             "this site does not follow the latest epoch, "
                                     + state.role().fence().text() + ". The remedy is in: venation link status "
                                     + stream.directory,
-                            null)
+                            leader)
                     : null;
         }
         final boolean hasMore = canvass.fetch(heard);

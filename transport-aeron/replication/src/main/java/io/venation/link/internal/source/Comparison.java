@@ -131,7 +131,7 @@ final class Comparison implements AutoCloseable {
         final Digest head = next < control.first() ? null : reader.chainHead(next);
         final boolean isSame = request.chainHead().equals(head);
         if (!isSame && (head != null || next == kept) && repair.findsDamage(commonEnd)) {
-            repair.peer(commonEnd, lane.dialect().hasEpochs() && peer.vouchedEnd(request.site()) >= commonEnd);
+            repair.peer(commonEnd, lane.dialect().hasEpochs() ? peer.vouchedEnd(request.site()) : 0);
             reader.close(); // it remembers the head of the damaged receipts
             reader = stream.newReader();
             return null;
@@ -168,6 +168,10 @@ final class Comparison implements AutoCloseable {
         final Digest head = end == request.next() ? request.chainHead() : request.vouchedHead();
         if (end > control.durable() && end <= Fields.SEQUENCE_LIMIT && !head.equals(SegmentHeader.NO_HEAD)) {
             stream.expectFrames(new ChainPosition(end, head), request.hasMessages());
+        }
+        if (request.next() > control.durable() && request.next() <= control.expectedEnd()) {
+            // Its end is lower while it fetches them. After a refusal, the sink would not repair earlier damage.
+            throw new SessionException("the source is fetching frames that it has lost");
         }
     }
 

@@ -94,7 +94,7 @@ final class Feed {
 
     /** Shows the sink as connected, after the reply. */
     void start() throws IOException {
-        repair.peer(sinkDurable, isTrusted);
+        repair.peer(sinkDurable, isTrusted ? Long.MAX_VALUE : 0);
         if (!lane.dialect().hasEpochs() || sinkDurable < peer.entry().confirmed()) {
             confirm();
         }
@@ -136,7 +136,7 @@ final class Feed {
         source.onPing(report.timeNs());
         watermark.onReport(report.wantsWatermark() == BooleanType.T, report.timeNs());
         sinkDurable = durable;
-        repair.peer(durable, isTrusted);
+        repair.peer(durable, isTrusted ? Long.MAX_VALUE : 0);
         stream.alone.onHeard(peer.name);
         confirm();
     }

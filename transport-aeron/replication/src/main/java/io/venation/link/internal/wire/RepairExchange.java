@@ -62,6 +62,8 @@ public final class RepairExchange implements AutoCloseable {
     /** End of the frames that the other end can send. */
     private long peerEnd;
 
+    private long trustedEnd;
+
     private long lastRepaired;
     private int runLength;
 
@@ -117,6 +119,7 @@ public final class RepairExchange implements AutoCloseable {
             giveUp(sequence);
             return;
         }
+        repair.otherSite(sequence < trustedEnd ? trustedEnd : peerEnd, sequence < trustedEnd);
         if (length == 0) {
             requested = JournalControl.NOT_DAMAGED;
             logOnce(sequence, "is damaged or missing, also at " + lane.channel().peer());
@@ -179,12 +182,13 @@ public final class RepairExchange implements AutoCloseable {
     public boolean findsDamage(final long next) throws IOException {
         final long first = Math.max(control.first(), control.header().segmentOf(next - 1));
         long damaged = repair.findDamage(first);
+        damaged = damaged < next ? damaged : JournalControl.NOT_DAMAGED;
         for (long sequence = first; damaged == JournalControl.NOT_DAMAGED && sequence < next; sequence++) {
             if (repair.isUnproven(sequence)) { // the repair has ended with its connection
                 damaged = sequence;
             }
         }
-        if (damaged == JournalControl.NOT_DAMAGED || damaged >= next) {
+        if (damaged == JournalControl.NOT_DAMAGED) {
             return false;
         }
         repair.prefer(damaged);
@@ -222,10 +226,11 @@ public final class RepairExchange implements AutoCloseable {
         return isDue;
     }
 
-    /** Sets the end of the frames that the other end can send, and whether they count without a proof if none is possible. */
-    public void peer(final long end, final boolean isTrusted) {
+    /** Sets the end of the frames that the other end can send, and of those that count without a proof if none is possible. */
+    public void peer(final long end, final long endOfTrusted) {
         peerEnd = end;
-        repair.otherSite(end, isTrusted);
+        trustedEnd = Math.min(end, endOfTrusted);
+        repair.otherSite(end, false);
     }
 
     /** Sends one message if there is something to repair. Returns the work done. */
@@ -236,6 +241,7 @@ public final class RepairExchange implements AutoCloseable {
         if (requested != JournalControl.NOT_DAMAGED) {
             return 0;
         }
+        repair.otherSite(peerEnd, false);
         final long damaged = repair.wanted();
         if (!canRequest(damaged)) {
             repair.leave();
