@@ -14,10 +14,12 @@ import io.venation.link.internal.aeron.Threads;
 import io.venation.link.internal.site.Promotion;
 import io.venation.link.internal.site.Site;
 import io.venation.link.internal.wire.LinkProtocol;
+import io.venation.security.internal.HostAddresses;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import io.venation.store.StoreException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Path;
@@ -151,12 +153,13 @@ public final class LinkSite implements Agent, AutoCloseable {
         try {
             final InetSocketAddress own = network.endpoint().address();
             final InetSocketAddress other = network.peers().get(peer).endpoint().address();
-            final boolean isOwn = own != null
-                    && other != null
-                    && own.getPort() == other.getPort()
-                    && (own.getAddress().isAnyLocalAddress()
-                            ? NetworkInterface.getByInetAddress(other.getAddress()) != null
-                            : own.equals(other));
+            if (own == null || other == null || own.getPort() != other.getPort()) {
+                return false;
+            }
+            final InetAddress host = HostAddresses.resolve(other.getHostString());
+            final boolean isOwn = own.getAddress().isAnyLocalAddress()
+                    ? host.isLoopbackAddress() || NetworkInterface.getByInetAddress(host) != null
+                    : own.getAddress().equals(host);
             if (isOwn) {
                 network.log().accept(Site.ownAddress(peer));
             }

@@ -43,6 +43,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests sites with keys in an application, with the examples of the documents. The simulator adds the faults. */
 @SmallProfile
@@ -187,6 +189,47 @@ final class LinkSiteTest {
                         .filter(head -> head != null && head.end() == segment + 8 && head.isValid())
                         .count()
                 == 2;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1", "0.0.0.0"})
+    void shouldNotWaitForItsOwnAddress(final String host) throws Exception {
+        keysA.trust("site-b", keysB.key().id(), addressA, "read:orders"); // no handshake with this peer can succeed
+        try (LatticePlane plane = LatticePlane.launch();
+                LinkEnd _ = LinkEnd.site(
+                        plane,
+                        keysA,
+                        addressA.replace("127.0.0.1", host),
+                        List.of("site-b"),
+                        LinkSite.Options.of(ordersA).creating())) {
+            assertTrue(JournalDirectory.hasJournal(ordersA));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldKeepTheFramesOfAReadOnlySiteFromTheOriginal(@TempDir final Path clone) throws Exception {
+        final String addressC = FreePort.findAddress();
+        final KeyDirectory keysC = new KeyDirectory(clone.resolve("keys"));
+        keysC.trust("site-b", keysB.key().id(), addressB, "read:orders");
+        keysB.trust("site-c", keysC.key().id(), addressC, "read:orders");
+        final Path ordersC = clone.resolve("orders");
+        writeOne(ordersA);
+        copyFiles(ordersA, ordersC);
+        writeOne(ordersC);
+        try (LatticePlane b = LatticePlane.launch();
+                LatticePlane c = LatticePlane.launch();
+                LinkEnd _ = LinkEnd.site(c, keysC, addressC, List.of(), LinkSite.Options.of(ordersC));
+                LinkEnd _ = LinkEnd.site(b, keysB, addressB, List.of("site-c"), LinkSite.Options.of(ordersB))) {
+            await(() -> JournalDirectory.hasJournal(ordersB) && read(ordersB).size() == 2);
+        }
+        runUntil(() -> alert(ordersA, "site-b") == Alert.ROLLED_BACK, () -> null);
+
+        assertEquals(List.of("after -1"), read(ordersA));
+        writeOne(ordersA);
+        writeOne(ordersA);
+        optionsB = LinkSite.Options::rewinding;
+        runUntil(() -> Files.exists(ordersB.resolve("tail-1")) && read(ordersB).equals(read(ordersA)), () -> null);
     }
 
     @Test
