@@ -198,8 +198,13 @@ final class ThreeSitesTest extends LinkSites {
                         "a",
                         control ->
                                 control.peers().stream().map(PeerStatus::name).toList()));
+        stop("b");
+        write("a/s", List.of("z"));
         start("c", "a");
-        until(() -> replicated(2) == 4);
+        until(() -> replicated(1) == 5);
+        assertEquals(0, replicated(2), "the site can have moved");
+        start("b", "a");
+        until(() -> replicated(2) == 5);
     }
 
     @Test

@@ -25,14 +25,16 @@ public final class JournalLock {
 
     /** Gives a new file the owner of the lock file, so that a command of root does not shut the service out. */
     public static void keepOwner(final Path file) throws IOException {
+        keepOwner(file, file.resolveSibling(StoreLock.NAME));
+    }
+
+    /** Gives a new file or directory the owner of another one. */
+    public static void keepOwner(final Path file, final Path model) throws IOException {
         if (file.getFileSystem().equals(FileSystems.getDefault())) {
             try {
                 for (final String attribute : List.of("unix:uid", "unix:gid")) {
                     Files.setAttribute(
-                            file,
-                            attribute,
-                            Files.getAttribute(file.resolveSibling(StoreLock.NAME), attribute),
-                            LinkOption.NOFOLLOW_LINKS);
+                            file, attribute, Files.getAttribute(model, attribute), LinkOption.NOFOLLOW_LINKS);
                 }
             } catch (final FileSystemException _) {
                 // only root may do that

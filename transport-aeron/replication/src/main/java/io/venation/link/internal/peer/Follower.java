@@ -77,7 +77,7 @@ public final class Follower {
     public long confirm(final long end, final UUID epochId) throws IOException {
         final PeerStatus entry = peer.entry();
         if (!entry.hasIdentity(identity.directory(), identity.key())) {
-            all.identify(peer, identity.directory(), identity.key());
+            all.identify(peer, identity);
         }
         if (state == State.LATE && all.env.clock().nanoTime() - checkedNs >= LATE_CHECK_NS) {
             checkedNs = all.env.clock().nanoTime();

@@ -69,13 +69,19 @@ public final class OwnSite {
         for (final JournalGap gap : JournalGap.list(directory)) { // an earlier release records only these
             first = gap.end() <= end ? Math.max(first, gap.end()) : first;
         }
-        store(new SiteFacts(known.isBound() ? known.facts().id() : ids.get(), first, provenance()), known.original());
+        store(
+                new SiteFacts(
+                        known.isBound() ? known.facts().id() : ids.get(),
+                        known.isBound() ? known.facts().parent() : known.facts().tag(),
+                        first,
+                        provenance()),
+                known.original());
     }
 
     /** Notes that the journal is about to skip the frames before a sequence. */
     public void skipTo(final long sequence) throws IOException {
         final SiteFacts facts = established();
-        store(new SiteFacts(facts.id(), sequence, facts.provenance()), best.original());
+        store(new SiteFacts(facts.id(), facts.parent(), sequence, facts.provenance()), best.original());
     }
 
     /** Prepares for the epoch and the frames of a source. The provenance is then true whether or not the journal gets them. */

@@ -166,12 +166,17 @@ public final class Peers {
     /** Identifies a site by its report, unless it has a lane. */
     void introduce(final Peer peer, final Identity identity) throws IOException {
         if (followers.stream().noneMatch(other -> other.identity.overlaps(identity))) {
-            identify(peer, identity.directory(), identity.key());
+            identify(peer, identity);
         }
     }
 
-    /** Removes the earlier entries of a site durably, before its present one counts. An entry without an identity can be one of them. */
-    void identify(final Peer peer, final long directoryTag, final long keyTag) throws IOException {
+    /**
+     * Removes the earlier entries of a site durably, before its present one counts. An entry without an identity can be one of them, and so
+     * can the directory from which the site has moved. Those count again with their next report.
+     */
+    void identify(final Peer peer, final Identity identity) throws IOException {
+        final long directoryTag = identity.directory();
+        final long keyTag = identity.key();
         final PeerStatus entry = peer.entry();
         if (entry.isIdentified() && !entry.sharesIdentity(directoryTag, Trust.NO_KEY) && !entry.isSource()) {
             entry.durable(0, entry.heardMs()); // another directory has confirmed those frames
@@ -186,7 +191,8 @@ public final class Peers {
             if (other.sharesIdentity(directoryTag, keyTag)) {
                 log.accept("the site " + PrintableText.of(other.name()) + " is now called " + peer.name);
                 other.remove();
-            } else if (!isKnown && entry.confirmed() == 0 && other.confirmed() > 0) {
+            } else if (other.confirmed() > 0
+                    && (isKnown ? other.sharesIdentity(identity.parent(), Trust.NO_KEY) : entry.confirmed() == 0)) {
                 other.durable(0, other.heardMs());
             }
         }

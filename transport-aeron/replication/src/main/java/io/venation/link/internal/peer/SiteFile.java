@@ -1,6 +1,7 @@
 package io.venation.link.internal.peer;
 
 import io.venation.journal.internal.Fields;
+import io.venation.journal.internal.JournalLock;
 import io.venation.link.internal.Trust;
 import io.venation.link.internal.wire.SiteFacts;
 import io.venation.store.StoreException;
@@ -92,6 +93,7 @@ record SiteFile(long commit, UUID streamId, SiteFacts facts, Original original, 
             if (!birth(pending).equals(birth)) { // a file system without birth times reports the last write instead
                 Files.setLastModifiedTime(pending, birth);
             }
+            JournalLock.keepOwner(pending);
             StoreFiles.PLAIN.force(pending, file);
         }
         Files.move(pending, directory.resolve("site-" + index), StandardCopyOption.ATOMIC_MOVE);

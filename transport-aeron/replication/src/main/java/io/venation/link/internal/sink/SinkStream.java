@@ -183,7 +183,7 @@ public final class SinkStream implements AutoCloseable {
     /** Describes the directory for a request. */
     SiteFacts facts() throws IOException {
         if (journal == null) {
-            return new SiteFacts(newId, 0, Provenance.ALL);
+            return new SiteFacts(newId, 0, 0, Provenance.ALL);
         }
         peers.own.establish(UUID::randomUUID);
         return peers.own.facts();

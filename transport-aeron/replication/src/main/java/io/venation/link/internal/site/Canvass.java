@@ -77,10 +77,15 @@ final class Canvass {
 
     /** Returns whether it is worth waiting for answers. An original whose connections have ended has been silent long enough. */
     boolean awaitsAnswers() {
+        final boolean isOnItsWay = stream.site.links.stream()
+                .anyMatch(link -> stream.reportOf(link) == null
+                        ? !silent().contains(link.peer())
+                        : !hasAnswered(link.sink().reports()));
         return elapsedNs() < PATIENCE_NS
-                && silent().stream()
-                        .map(name -> stream.served.peers.named(name).journal())
-                        .anyMatch(last -> last == null || !last.isOriginal());
+                && (isOnItsWay
+                        || silent().stream()
+                                .map(name -> stream.served.peers.named(name).journal())
+                                .anyMatch(last -> last == null || !last.isOriginal()));
     }
 
     /** Returns the end of a site's frames that continue this journal's epochs. */
@@ -184,6 +189,15 @@ final class Canvass {
                     + ". Data that exists only there is given up");
         } else if (stream.site.exchanges.isEmpty()) {
             warnings.add("no other site was asked, because this one has no peer");
+        }
+        for (final Site.Link link : stream.site.links) {
+            if (!silent.contains(link.peer())
+                    && (link.sink().reports() == null
+                            || !hasAnswered(link.sink().reports()))) {
+                warnings.add(
+                        link.peer()
+                                + " has answered, but not at its address. If a clone has answered, the data of that site is given up");
+            }
         }
         for (final Peer peer : stream.served.peers.list()) {
             final Report.Journal journal = peer.journal();

@@ -15,6 +15,7 @@ import io.venation.link.internal.source.SourceStream;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.Report;
 import io.venation.link.internal.wire.ReportExchange;
+import io.venation.link.internal.wire.SiteFacts;
 import io.venation.link.internal.write.Originals;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
@@ -23,8 +24,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -265,18 +268,28 @@ final class SiteStream implements AutoCloseable {
 
     private List<Heard> meetPeers() throws IOException {
         final List<Heard> heard = new ArrayList<>();
-        for (final ReportExchange exchange : site.exchanges) {
+        final Map<UUID, String> names = new HashMap<>();
+        for (final ReportExchange exchange : List.copyOf(site.exchanges).reversed()) {
             final Report other = exchange.received(name);
             if (other == null || other.journal() == null) {
                 continue;
+            }
+            final UUID id = other.journal().site().id();
+            if (!id.equals(SiteFacts.NO_ID)
+                    && !names.computeIfAbsent(id, _ -> exchange.peer()).equals(exchange.peer())) {
+                continue; // the connection of a killed process lasts for some seconds, and has the former name
             }
             final Peer peer = served.peers.named(exchange.peer());
             if (!other.journal().streamId().equals(served.control.header().streamId())) {
                 peer.alert(Alert.OTHER_STREAM);
                 continue;
             }
-            heard.add(new Heard(peer, other, exchange));
-            peer.onReport(other.journal(), exchange.dialect());
+            heard.addFirst(new Heard(peer, other, exchange));
+        }
+        for (final Heard each : heard) {
+            final Report other = each.report();
+            final Peer peer = each.peer();
+            peer.onReport(other.journal(), each.via().dialect());
             final PeerStatus entry = peer.entry();
             if (served.control.state().role() instanceof Role.Copy
                     && !entry.isSource()

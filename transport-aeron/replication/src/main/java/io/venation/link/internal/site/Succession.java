@@ -143,10 +143,20 @@ final class Succession {
     /** Returns null while it is worth waiting. */
     private Obstacle obstacle(final SiteState state, final List<Heard> heard, final Heard granter, final long stalledNs)
             throws IOException {
-        if (state.role().leads()) {
-            return new Obstacle("this original has lost frames, or has a rival", null);
-        }
         final boolean isStalled = stalledNs >= STALL_NS;
+        if (state.role().leads()) {
+            final boolean heals = stream.following.link() != null
+                    || heard.stream()
+                            .anyMatch(peer -> peer.isIn(state)
+                                    && peer.journal().isCopy()
+                                    && Math.min(
+                                                    peer.journal().durable(),
+                                                    peer.peer()
+                                                            .vouchedEnd(peer.journal()
+                                                                    .site()))
+                                            > progress);
+            return heals && !isStalled ? null : new Obstacle("this original has lost frames, or has a rival", null);
+        }
         if (state.role().fence() != null) {
             final String leader = heard.stream()
                     .filter(peer -> peer.journal().isOriginal()
