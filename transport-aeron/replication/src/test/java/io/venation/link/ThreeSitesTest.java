@@ -278,6 +278,23 @@ final class ThreeSitesTest extends LinkSites {
     }
 
     @Test
+    @Tag("slow")
+    void shouldKeepWhatACopyHasAcknowledgedForACloneOfTheOriginal() throws Exception {
+        copyToB();
+        stop("a");
+        copyDirectory("a", "c");
+        write("c/s", texts("y", 5));
+        start("c");
+        start("b", "c");
+        until(() -> has("b", 8));
+        start("a", "b", "c");
+        until(() -> logged("c is an original of the same epoch") > 0);
+
+        assertEquals("", promote("a", true).missing());
+        assertEquals(read("b/s"), read("a/s"));
+    }
+
+    @Test
     void shouldWarnIfTheFormerOriginalCannotFollow() throws Exception {
         copyToB();
         start("b", "a");

@@ -121,10 +121,11 @@ final class Canvass {
                 .filter(peer -> peer.journal().first() <= end.sequence()
                         && lacking.getOrDefault(peer.via(), -1L) != end.sequence())
                 .toList();
-        if (able.stream()
-                .noneMatch(peer -> !peer.via().isInbound()
-                        && peer.isIn(control.state())
-                        && !peer.journal().isFenced())) {
+        if (!control.isCopy()
+                || able.stream()
+                        .noneMatch(peer -> !peer.via().isInbound()
+                                && peer.isIn(control.state())
+                                && !peer.journal().isFenced())) {
             for (final Heard peer : able) {
                 isFetching = true;
                 peer.via()
@@ -149,7 +150,10 @@ final class Canvass {
             lacking.put(batch.from().via(), next);
             final FrameVerifier verifier = new FrameVerifier(stream.site.env.kernels(), journal.suite());
             final MemorySegment frame = arena.allocate(SealedFrameLayout.STRIDE, Long.SIZE);
-            stream.served.peers.own.expect(batch.from().peer().provenance(source.site(), source.isOriginal()), true);
+            if (journal.control().isCopy()) {
+                stream.served.peers.own.expect(
+                        batch.from().peer().provenance(source.site(), source.isOriginal()), true);
+            }
             if (!journal.control().isContentDecided()) {
                 journal.declare(source.messageCount() < 0 ? StreamContent.BYTES : StreamContent.MESSAGES);
             }

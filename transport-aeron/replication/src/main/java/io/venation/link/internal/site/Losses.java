@@ -55,14 +55,18 @@ final class Losses {
                         : claim.messageCount() - search.endBefore(own).number();
                 parts.add(String.format(
                         Locale.ROOT,
-                        "%s%,d frames that %s had at %s",
-                        messageCount > 0 ? String.format(Locale.ROOT, "%,d messages in ", messageCount) : "",
-                        claim.end() - own,
+                        "%s%s that %s had at %s",
+                        messageCount > 0 ? count(messageCount, "message") + " in " : "",
+                        count(claim.end() - own, "frame"),
                         PrintableText.of(claim.site()),
                         Instant.ofEpochMilli(claim.timeMs()).truncatedTo(ChronoUnit.SECONDS)));
             }
         }
         return "this site lacks " + String.join(", and ", parts);
+    }
+
+    private static String count(final long count, final String unit) {
+        return String.format(Locale.ROOT, "%,d %s%s", count, unit, count == 1 ? "" : "s");
     }
 
     /** Returns the last sentence of a refusal. */

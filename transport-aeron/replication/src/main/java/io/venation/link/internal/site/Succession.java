@@ -145,17 +145,21 @@ final class Succession {
             throws IOException {
         final boolean isStalled = stalledNs >= STALL_NS;
         if (state.role().leads()) {
-            final boolean heals = stream.following.link() != null
-                    || heard.stream()
-                            .anyMatch(peer -> peer.isIn(state)
-                                    && peer.journal().isCopy()
-                                    && Math.min(
-                                                    peer.journal().durable(),
-                                                    peer.peer()
+            final boolean heals = stream.following.link() != null;
+            canvass.fetch(
+                    heals || FrameJournal.hasWriter(stream.directory)
+                            ? List.of()
+                            : heard.stream()
+                                    .filter(peer -> peer.isIn(state)
+                                            && peer.journal().isCopy()
+                                            && peer.peer()
                                                             .vouchedEnd(peer.journal()
-                                                                    .site()))
-                                            > progress);
-            return heals && !isStalled ? null : new Obstacle("this original has lost frames, or has a rival", null);
+                                                                    .site())
+                                                    >= peer.journal().durable())
+                                    .toList());
+            return (heals || canvass.isFetching()) && !isStalled
+                    ? null
+                    : new Obstacle("this original has lost frames, or has a rival", null);
         }
         if (state.role().fence() != null) {
             final String leader = heard.stream()
@@ -188,7 +192,7 @@ final class Succession {
         if (granter != null || hasMore) {
             return isStalled ? new Obstacle("the last frames of the original do not arrive", null) : null;
         }
-        if (phase == State.ASKING && !pending.isForced() ? !isStalled : canvass.awaitsAnswers()) {
+        if ((phase == State.ASKING && !pending.isForced()) ? !isStalled : canvass.awaitsAnswers()) {
             return null;
         }
         return new Obstacle(
