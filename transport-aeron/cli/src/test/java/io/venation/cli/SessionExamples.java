@@ -2,6 +2,7 @@ package io.venation.cli;
 
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.codec.link.DurableDecoder;
+import io.venation.codec.link.FollowRequestDecoder;
 import io.venation.codec.link.MessageHeaderDecoder;
 import io.venation.hashing.Kernels;
 import io.venation.journal.Retention;
@@ -95,8 +96,17 @@ final class SessionExamples implements AutoCloseable {
                     session.requests,
                     session.replies);
             final List<byte[]> sent = bodies(session.requests);
-            return List.of(sent.getFirst(), bodies(session.replies).getFirst(), sent.getLast());
+            return List.of(
+                    withoutRandomIds(sent.getFirst()), bodies(session.replies).getFirst(), sent.getLast());
         }
+    }
+
+    /** Clears the ids of the process and of the directory. The second begins the last field, which has 48 bytes. */
+    private static byte[] withoutRandomIds(final byte[] request) {
+        final UnsafeBuffer buffer = new UnsafeBuffer(request);
+        buffer.putLong(MessageHeaderDecoder.ENCODED_LENGTH + FollowRequestDecoder.processEncodingOffset(), 0);
+        buffer.setMemory(request.length - 48, 2 * Long.BYTES, (byte) 0);
+        return request;
     }
 
     private static boolean reportsAll(final byte... message) {
