@@ -1,5 +1,6 @@
 package io.venation.link.internal.site;
 
+import io.venation.frame.PrintableText;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
@@ -111,7 +112,7 @@ final class SourceChoice {
             return false;
         }
         if (state == null) {
-            return true;
+            return !mayBeDrill(link, peer);
         }
         if (!peer.streamId().equals(state.header.streamId())
                 || !admits(link, peer.lineage(), peer.site(), peer.isOriginal())) {
@@ -127,6 +128,20 @@ final class SourceChoice {
         return peer.isCopy()
                 && healedEnd >= 0
                 && Math.min(peer.durable(), peerOf(link).vouchedEnd(peer.site())) > healedEnd;
+    }
+
+    /** An empty site cannot compare epochs. So it first hears the peers that may promote, if another one has taken the stream over. */
+    private boolean mayBeDrill(final Site.Link link, final Report.Journal peer) {
+        final boolean waits = peer.isOriginal()
+                && peer.lineage().last().number() > 0
+                && !mayPromote(link)
+                && stream.site.links.stream().anyMatch(other -> mayPromote(other) && stream.reportOf(other) == null);
+        if (waits) {
+            stream.logOnce("waiting for the other peers, because " + link.name()
+                    + " has taken the stream over without the permission promote:" + PrintableText.of(stream.name)
+                    + " here");
+        }
+        return waits;
     }
 
     /** Returns whether the journal may enter the epoch of a peer. */
