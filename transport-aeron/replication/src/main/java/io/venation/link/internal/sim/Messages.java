@@ -155,6 +155,10 @@ final class Messages {
                 message = message.previous) {
             ids.set(message.id);
         }
-        return length;
+        // A damaged length must not hide the frames that were appended later.
+        final int end = offset + length;
+        return end == file.capacity() || (end + 1 < file.capacity() && file.getChar(end) == (char) BLOCK_MAGIC)
+                ? length
+                : BLOCK_HEADER_LENGTH;
     }
 }

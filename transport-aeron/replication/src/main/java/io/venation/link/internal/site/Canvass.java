@@ -8,6 +8,7 @@ import io.venation.journal.PeerStatus;
 import io.venation.journal.StreamContent;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.wire.Report;
 import io.venation.link.internal.wire.ReportExchange;
@@ -22,18 +23,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /** Asks all other sites for one promotion, fetches the frames that no lane brings, and names the rest. */
 final class Canvass {
     /** A site that runs connects within this time. */
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(6);
-
-    /** An earlier release answers no question, but reports each change within a second. */
-    private static final long REPORT_NS = TimeUnit.MILLISECONDS.toNanos(1_500);
-
-    final long question = UUID.randomUUID().getLeastSignificantBits();
 
     private record Fetched(Heard from, JournalControl.Position start, ByteBuffer frames) {}
 
@@ -49,6 +44,7 @@ final class Canvass {
     Canvass(final SiteStream stream, final long nowNs) {
         this.stream = stream;
         startNs = nowNs;
+        stream.ask(nowNs);
         stream.site.links.forEach(link -> link.sink().hurry());
     }
 
@@ -56,22 +52,12 @@ final class Canvass {
         return stream.site.env.clock().nanoTime() - startNs;
     }
 
-    /** Returns whether the last report of a connection was made after the start of the promotion. */
-    boolean hasAnswered(final ReportExchange from) {
-        final Report report = from.received(stream.name);
-        return report != null
-                && report.kind() != Report.Kind.UNKNOWN
-                && (from.dialect().hasIdentities()
-                        ? report.inquiry().answered().contains(question)
-                        : elapsedNs() >= REPORT_NS);
-    }
-
     /** Returns the known sites and the peers that have not answered. */
     private Set<String> silent() {
         final Set<String> names = new TreeSet<>();
         stream.served.peers.list().forEach(peer -> names.add(peer.name));
         stream.site.links.forEach(link -> names.add(link.peer()));
-        stream.site.exchanges.stream().filter(this::hasAnswered).forEach(from -> names.remove(from.peer()));
+        stream.site.exchanges.stream().filter(stream::hasAnswered).forEach(from -> names.remove(from.peer()));
         return names;
     }
 
@@ -80,7 +66,7 @@ final class Canvass {
         final boolean isOnItsWay = stream.site.links.stream()
                 .anyMatch(link -> stream.reportOf(link) == null
                         ? !silent().contains(link.peer())
-                        : !hasAnswered(link.sink().reports()));
+                        : !stream.hasAnswered(link.sink().reports()));
         return elapsedNs() < PATIENCE_NS
                 && (isOnItsWay
                         || silent().stream()
@@ -151,6 +137,9 @@ final class Canvass {
             final FrameVerifier verifier = new FrameVerifier(stream.site.env.kernels(), journal.suite());
             final MemorySegment frame = arena.allocate(SealedFrameLayout.STRIDE, Long.SIZE);
             if (journal.control().isCopy()) {
+                // The last source can have let each durable frame count, but that does not hold for these.
+                Watermark.onAnnounced(
+                        journal.control(), 0, journal.control().state().epoch().id());
                 stream.served.peers.own.expect(
                         batch.from().peer().provenance(source.site(), source.isOriginal()), true);
             }
@@ -197,7 +186,7 @@ final class Canvass {
         for (final Site.Link link : stream.site.links) {
             if (!silent.contains(link.peer())
                     && (link.sink().reports() == null
-                            || !hasAnswered(link.sink().reports()))) {
+                            || !stream.hasAnswered(link.sink().reports()))) {
                 warnings.add(
                         link.peer()
                                 + " has answered, but not at its address. If a clone has answered, the data of that site is given up");

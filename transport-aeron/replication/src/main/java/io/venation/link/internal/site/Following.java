@@ -182,6 +182,8 @@ final class Following {
         refusals.put(followed, new Refusal(lineageOf(followed), nowNs + RETRY_NS, end(), keptFrom));
         if (keptFrom < 0 || !restarts()) {
             stream.logOnce(copy.finalFailure().getMessage());
+        } else {
+            stream.ask(nowNs);
         }
         if (stream.served != null && copy.needsRewind() && stream.reportOf(followed) != null) {
             stream.served.peers.named(followed.peer()).alert(Alert.NEEDS_REWIND);

@@ -61,6 +61,7 @@ final class SiteStream implements AutoCloseable {
     private List<Object> lockKeys;
 
     private Report report;
+    private Question question = Question.NONE;
     private SiteState decided;
     private long dueNs;
 
@@ -202,6 +203,17 @@ final class SiteStream implements AutoCloseable {
         return site.exchanges.stream()
                 .map(exchange -> exchange.received(name))
                 .allMatch(other -> other == null || other.kind() != Report.Kind.JOURNAL);
+    }
+
+    /** Asks all peers for a new report. */
+    void ask(final long nowNs) {
+        question = new Question(UUID.randomUUID().getLeastSignificantBits(), nowNs);
+    }
+
+    /** Returns whether the last report of a connection was made after the last {@link #ask}. */
+    boolean hasAnswered(final ReportExchange from) {
+        return question.isAnsweredBy(
+                from.received(name), from.dialect(), site.env.clock().nanoTime());
     }
 
     Report reportOf(final Site.Link link) {
@@ -366,7 +378,7 @@ final class SiteStream implements AutoCloseable {
                 succession.request(),
                 handover.refused(),
                 handover.refusal(),
-                new Report.Inquiry(succession.question(), answered, fault));
+                new Report.Inquiry(question.id(), answered, fault));
         if (!next.equals(report)) {
             report = next;
             site.onChange();

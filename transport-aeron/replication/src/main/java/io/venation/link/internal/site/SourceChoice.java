@@ -91,7 +91,11 @@ final class SourceChoice {
         final Report.Journal peer = journalOf(link);
         if (peer == null) { // the answer to a site without the permission to read has no name
             return report == null
-                    || (report.kind() == Report.Kind.UNKNOWN && !report.site().isEmpty());
+                    || (!report.site().isEmpty()
+                            && !stream.hasAnswered(link.sink().reports()));
+        }
+        if (!stream.hasAnswered(link.sink().reports())) {
+            return true;
         }
         final long end = Math.min(peer.durable(), state.lineage.fork(peer.lineage(), Epoch::sequence));
         // During a change of the epoch, a peer is no source until both sites have entered the new one.

@@ -71,10 +71,6 @@ final class Succession {
         return phase == State.ASKING ? pending.id() : null;
     }
 
-    long question() {
-        return isCanvassing() ? canvass.question : 0;
-    }
-
     void decide(final List<Heard> heard, final long nowNs) throws IOException {
         final JournalControl control = stream.served.control;
         final SiteState state = control.state();
@@ -184,7 +180,7 @@ final class Succession {
                         && peer.isIn(state)
                         && peer.peer().mayBeOriginal())
                 .max(Comparator.<Heard, Boolean>comparing(peer -> peer.peer().mayPromote())
-                        .thenComparing(peer -> canvass.hasAnswered(peer.via())))
+                        .thenComparing(peer -> stream.hasAnswered(peer.via())))
                 .orElse(null);
         if (original != null && granter == null) {
             return ask(original, stalledNs);
@@ -213,7 +209,7 @@ final class Succession {
         if (!fault.isEmpty() && stalledNs >= FAULT_NS) {
             return new Obstacle("the original at " + name + " cannot use its disk: " + fault, null);
         }
-        final boolean hasAnswered = canvass.hasAnswered(original.via());
+        final boolean hasAnswered = stream.hasAnswered(original.via());
         if (phase == State.ASKING && pending.id().equals(original.report().refused())) {
             return new Obstacle(
                     "the original at " + name + " " + original.report().refusal(), name);

@@ -36,9 +36,9 @@ public record Report(
         String refusal,
         Inquiry inquiry) {
     /**
-     * Lets a promotion tell a new report from one that was sent before it began.
+     * Lets a site tell a new report from one that was sent before its question.
      *
-     * @param question a random number while this site is being promoted, otherwise 0.
+     * @param question a random number, new for each promotion and before each gap; 0 before the first.
      * @param answered the questions that this site had received when it made the report.
      * @param fault    the error that has ended its last decision, or an empty text.
      */
