@@ -221,7 +221,9 @@ final class Failback {
         final long fork = low;
         final long last = stream.journal().next() - 1;
         if (fork > last) {
-            return new SessionException("the journal of the source has changed during the comparison");
+            return hasWrongHead()
+                    ? rewind(last)
+                    : new SessionException("the journal of the source has changed during the comparison");
         }
         final Lineage.Relation relation = relation();
         final long epochFork = stream.journal().control().state().lineage.fork(lineage, Epoch::sequence);
@@ -244,6 +246,16 @@ final class Failback {
     private boolean isForeign(final long fork) throws IOException {
         final Provenance own = stream.peers().own.provenance();
         return own.end() <= fork && reply.isOriginal() && lane.provenance().end() > fork;
+    }
+
+    /** Returns whether a recovery has computed the chain head of this copy from a receipt that was damaged then. A rewind computes it again. */
+    private boolean hasWrongHead() throws IOException {
+        final FrameJournal journal = stream.journal();
+        try (JournalReader reader = new JournalReader(stream.directory, journal.control(), kernels)) {
+            return journal.control().isCopy()
+                    && (relation() == Lineage.Relation.SAME || relation() == Lineage.Relation.NEWER)
+                    && !journal.chainHead().equals(reader.chainHead(journal.next()));
+        }
     }
 
     private String foreignRemedy() throws IOException {

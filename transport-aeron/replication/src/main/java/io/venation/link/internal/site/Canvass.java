@@ -162,7 +162,13 @@ final class Canvass {
         for (final Peer peer : stream.served.peers.list()) {
             final Report.Journal journal = peer.journal();
             if (journal != null) {
-                final long end = endOf(peer, journal);
+                final JournalControl control = stream.served.control;
+                final long common = endOf(peer, journal);
+                // All frames of a later epoch are missing, also those whose sequences this site has used for others.
+                final long end = control.state().lineage.relationOf(journal.lineage()) == Lineage.Relation.NEWER
+                                && peer.vouchesForEpoch(journal.site())
+                        ? journal.durable() + Math.max(0, control.written() - common)
+                        : common;
                 claims.add(new Losses.Claim(
                         peer.name,
                         end,

@@ -163,7 +163,7 @@ final class SiteStream implements AutoCloseable {
 
     /** Returns whether the directory has a journal. Opens it again if its control file was deleted or replaced. */
     private boolean open() throws IOException {
-        if (served != null && served.loss() != null) {
+        if (served != null && (served.loss() != null || (following.hasFailed() && !served.isInPlace()))) {
             log("the control file was deleted or replaced, so the journal is opened again");
             close();
         }

@@ -138,7 +138,8 @@ public final class SourceStream implements AutoCloseable {
         }
     }
 
-    private boolean isInPlace() throws IOException {
+    /** Returns false, and sets the {@link #loss}, if the control file was deleted or replaced. */
+    public boolean isInPlace() throws IOException {
         try {
             control.requireInPlace();
         } catch (final StoreException e) {
