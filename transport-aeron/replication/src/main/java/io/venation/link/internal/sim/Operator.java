@@ -172,7 +172,7 @@ final class Operator {
                 && world.roles.isRolledBack()
                 && others.stream().anyMatch(host -> host.advises("has another history"))) {
             others.stream()
-                    .filter(host -> original.advises(host + " has frames that"))
+                    .filter(host -> original.advises(host.name + " has frames that"))
                     .findFirst()
                     .ifPresent(host -> promote(host, true));
             original.advice.removeIf(line -> line.contains("promote --force` there"));

@@ -59,13 +59,19 @@ final class SourceChoice {
                 .orElse(null);
     }
 
-    /** A rival is a candidate beside this copy's own original only if that one yields. The rival's epoch can have a lower number. */
+    /**
+     * A rival is a candidate beside this copy's own original only if that one yields. The rival's epoch can have a lower number. When the
+     * own original has yielded, its copies must not stay with each other.
+     */
     private boolean beatsOwnOriginal(final Site.Link link) {
-        return state != null
-                && state.role().isCopy()
-                && state.role().fence() == null
-                && state.lineage.relationOf(journalOf(link).lineage()) == Lineage.Relation.CONFLICT
-                && stream.site.links.stream()
+        if (state == null
+                || !state.role().isCopy()
+                || state.role().fence() != null
+                || state.lineage.relationOf(journalOf(link).lineage()) != Lineage.Relation.CONFLICT) {
+            return false;
+        }
+        return (journalOf(link).isOriginal() && !stream.reportOf(link).rewinds())
+                || stream.site.links.stream()
                         .map(this::journalOf)
                         .anyMatch(peer -> peer != null
                                 && peer.isOriginal()

@@ -249,6 +249,9 @@ final class Succession {
     }
 
     private String whereabouts(final Obstacle obstacle) {
+        if (obstacle.original() != null && stream.served.control.state().role().fence() != null) {
+            return obstacle.original() + " is the original now. The former one has handed over, or was replaced";
+        }
         if (obstacle.original() != null || stream.served.control.state().role().leads()) {
             return Objects.requireNonNullElse(obstacle.original(), "This site") + " is still the original";
         }

@@ -81,6 +81,26 @@ final class LinkSimulationTest {
         assertNull(LinkSimulation.run(seed, WITH_FIXED_SITES, null).failure());
     }
 
+    /** The same for runs in which the operator also changes the sites. */
+    @ParameterizedTest
+    @ValueSource(
+            longs = {
+                100_376,
+                110_664,
+                121_263,
+                130_219,
+                130_618,
+                131_017,
+                131_421,
+                152_326,
+                9_100_001_387L,
+                9_100_005_281L,
+                9_200_002_877L
+            })
+    void shouldKeepGuaranteesInRareRunsWithAllFaults(final long seed) {
+        assertNull(run(seed).failure());
+    }
+
     @Test
     void shouldFindUncheckedPositionOfSite() throws ReflectiveOperationException {
         new PlantedBug(
