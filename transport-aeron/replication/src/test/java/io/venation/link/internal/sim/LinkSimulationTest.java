@@ -117,7 +117,7 @@ final class LinkSimulationTest {
                         "io.venation.journal.FrameJournal",
                         "recover(Ljava/nio/file/Path;",
                         code -> code.iconst_1().ireturn())
-                .assertFound(53, "without an error");
+                .assertFound(67, "without an error");
     }
 
     @Test
@@ -192,8 +192,8 @@ final class LinkSimulationTest {
         "link.internal.peer.Follower, hasAwaitedFrames(, true, 309, is acknowledged with replicated=",
         "journal.PeerStatus, sharesIdentity(, false, 231, is acknowledged with replicated=",
         "link.internal.peer.Peer, mayPromote(, true, 141, a read-only site has moved",
-        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 52, records a gap",
-        "journal.internal.SharedPosition, hasPassed(, false, 40, moves the shared consumer"
+        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 71, records a gap",
+        "journal.internal.SharedPosition, hasPassed(, false, 61, moves the shared consumer"
     })
     void shouldFindBrokenRule(
             final String className, final String method, final boolean result, final long seed, final String failure)
