@@ -13,6 +13,7 @@ import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Fields;
 import io.venation.journal.internal.Lineage;
+import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.wire.FollowRequest;
@@ -130,7 +131,9 @@ final class Comparison implements AutoCloseable {
         final long kept = gap != null && gap.contains(next) ? gap.end() : Math.max(next, control.first());
         final Digest head = next < control.first() ? null : reader.chainHead(next);
         final boolean isSame = request.chainHead().equals(head);
-        if (!isSame && (head != null || next == kept) && repair.findsDamage(commonEnd)) {
+        if (isSame
+                ? repair.findsBreak(firstUnconfirmed(), commonEnd)
+                : (head != null || next == kept) && repair.findsDamage(commonEnd)) {
             repair.peer(commonEnd, lane.dialect().hasEpochs() ? peer.vouchedEnd(request.site()) : 0);
             reader.close(); // it remembers the head of the damaged receipts
             reader = stream.newReader();
@@ -144,6 +147,13 @@ final class Comparison implements AutoCloseable {
         }
         return verdict(
                 next == kept || request.restarts() ? FollowResult.STREAMING : FollowResult.NOT_KEPT, kept, relation);
+    }
+
+    /** Returns the first frame that still waits for its acknowledgement, and that the sink has not confirmed. */
+    private long firstUnconfirmed() {
+        return Math.max(
+                Math.max(control.first(), Watermark.firstAwaited(control)),
+                peer.entry().confirmed());
     }
 
     private Verdict verdict(final FollowResult result, final long next, final Lineage.Relation relation)

@@ -195,6 +195,22 @@ public final class RepairExchange implements AutoCloseable {
         return true;
     }
 
+    /**
+     * Finds out whether damage separates some frames of a range from its end, and requests the damaged frame then. An equal chain head at
+     * the end would not prove those frames: after a rollback, the frames beyond the damage can belong to another history.
+     */
+    public boolean findsBreak(final long from, final long next) throws IOException {
+        final int length = control.header().segmentFrames();
+        boolean hasFrames = false;
+        for (long end = control.header().segmentOf(from) + length; end <= next; end += length) {
+            hasFrames = hasFrames || repair.find(Math.max(from, end - length)) != 0;
+            if (hasFrames && (repair.find(end - 1) == 0 || !repair.isChained(end - length)) && findsDamage(end)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns whether only the receipt chain shows that a segment is damaged. A sink would accept each of its frames. */
     public boolean hasChangedLength(final long first) throws IOException {
         return !repair.isChained(first) && repair.nextDamaged(first) == JournalControl.NOT_DAMAGED;
