@@ -3,7 +3,9 @@ package io.venation.internal;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
@@ -29,6 +31,7 @@ public final class PrivateFiles {
     private static final FileAttribute<Set<PosixFilePermission>> DIRECTORY = mode("rwx------");
     private static final FileAttribute<Set<PosixFilePermission>> ORDINARY_FILE = mode("rw-rw-rw-");
     private static final int STICKY = 01000;
+    private static final int ROOT = 0;
 
     /** Forces the names in a directory to disk. */
     @FunctionalInterface
@@ -84,6 +87,23 @@ public final class PrivateFiles {
             }
         }
         return ORDINARY_FILE;
+    }
+
+    /** Gives a file of root to the owner of a lock file, if that exists. So a command of root does not shut a service out. */
+    public static void keepOwner(final Path file, final Path lock) {
+        if (!file.getFileSystem().equals(FileSystems.getDefault())) {
+            return;
+        }
+        try {
+            if (Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS).equals(ROOT)
+                    && !Files.getAttribute(lock, "unix:uid").equals(ROOT)) {
+                for (final String attribute : List.of("unix:gid", "unix:uid")) {
+                    Files.setAttribute(file, attribute, Files.getAttribute(lock, attribute), LinkOption.NOFOLLOW_LINKS);
+                }
+            }
+        } catch (final IOException _) {
+            // There is no lock file, or this user is not root.
+        }
     }
 
     /** Forces a directory and all its parents on the same file system, because another process may have just created them. */

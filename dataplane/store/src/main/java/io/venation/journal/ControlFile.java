@@ -2,7 +2,6 @@ package io.venation.journal;
 
 import io.venation.codec.journal.SegmentHeaderEncoder;
 import io.venation.journal.internal.FrameEntry;
-import io.venation.journal.internal.JournalLock;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.journal.internal.state.JournalHistory;
@@ -60,7 +59,6 @@ final class ControlFile implements AutoCloseable {
                         channel, ByteBuffer.allocate(Long.BYTES).putLong(0, hasMessages), ControlMap.MESSAGES_OFFSET);
                 StoreFiles.write(channel, header.page(format), 0);
                 files.force(path, channel);
-                JournalLock.keepOwner(path);
                 return new ControlFile(directory, channel, header, FileChannel.MapMode.READ_WRITE);
             }
         }

@@ -38,7 +38,7 @@ public class StoreFiles {
 
     /**
      * Opens a file so that an interrupt of a thread that uses it does not close it for all other threads.
-     * A new file gets no more permissions than the lock file of its directory.
+     * A new file gets no more permissions than the lock file of its directory, and the same owner if root creates it.
      *
      * @param path    the file.
      * @param options as for {@link FileChannel#open}.
@@ -47,10 +47,11 @@ public class StoreFiles {
      */
     public static FileChannel open(final Path path, final OpenOption... options) throws IOException {
         final Set<OpenOption> all = Set.copyOf(Arrays.asList(options));
-        final FileChannel channel =
-                all.contains(StandardOpenOption.CREATE) || all.contains(StandardOpenOption.CREATE_NEW)
-                        ? FileChannel.open(path, all, PrivateFiles.modeOfNew(path))
-                        : FileChannel.open(path, all);
+        if (!all.contains(StandardOpenOption.CREATE) && !all.contains(StandardOpenOption.CREATE_NEW)) {
+            return FileChannels.uninterruptible(FileChannel.open(path, all));
+        }
+        final FileChannel channel = FileChannel.open(path, all, PrivateFiles.modeOfNew(path));
+        PrivateFiles.keepOwner(path, path.resolveSibling(StoreLock.NAME));
         return FileChannels.uninterruptible(channel);
     }
 

@@ -1,13 +1,13 @@
 package io.venation.link;
 
 import io.venation.hashing.Kernels;
-import io.venation.internal.PrivateFiles;
 import io.venation.journal.JournalControl;
 import io.venation.journal.RetentionHold;
 import io.venation.journal.StreamContent;
 import io.venation.journal.internal.ConsumerFile;
 import io.venation.journal.internal.Consumers;
 import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.JournalLock;
 import io.venation.journal.internal.ReadPosition;
 import io.venation.journal.internal.SharedFile;
 import io.venation.journal.internal.SharedPosition;
@@ -17,7 +17,6 @@ import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
 import io.venation.store.StoreLock;
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -91,13 +90,7 @@ public final class LinkConsumer implements AutoCloseable {
     }
 
     private void lock() throws IOException {
-        final Path own = Files.createDirectories(Consumers.directoryOf(directory, name));
-        try {
-            Files.createFile(
-                    own.resolve(StoreLock.NAME), PrivateFiles.modeOfNew(directory.resolve(Consumers.DIRECTORY)));
-        } catch (final FileAlreadyExistsException e) {
-            // the consumer has run before
-        }
+        final Path own = JournalLock.createBelow(directory, Consumers.directoryOf(directory, name));
         try {
             lock = StoreLock.take(own);
         } catch (final StoreException e) {

@@ -1,15 +1,13 @@
 package io.venation.journal.internal;
 
+import io.venation.internal.PrivateFiles;
 import io.venation.store.StoreLock;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.FileSystemException;
-import java.nio.file.FileSystems;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.List;
 
 /** Reads the lock file of a journal, which shows its writer and its owner. */
 public final class JournalLock {
@@ -23,22 +21,23 @@ public final class JournalLock {
         }
     }
 
-    /** Gives a new file the owner of the lock file, so that a command of root does not shut the service out. */
-    public static void keepOwner(final Path file) throws IOException {
-        keepOwner(file, file.resolveSibling(StoreLock.NAME));
-    }
-
-    /** Gives a new file or directory the owner of another one. */
-    public static void keepOwner(final Path file, final Path model) throws IOException {
-        if (file.getFileSystem().equals(FileSystems.getDefault())) {
-            try {
-                for (final String attribute : List.of("unix:uid", "unix:gid")) {
-                    Files.setAttribute(
-                            file, attribute, Files.getAttribute(model, attribute), LinkOption.NOFOLLOW_LINKS);
-                }
-            } catch (final FileSystemException _) {
-                // only root may do that
-            }
+    /** Creates a directory below a journal, with a lock file of its own, unless they exist. They get the mode and the owner of the journal. */
+    public static Path createBelow(final Path directory, final Path own) throws IOException {
+        final Path model = directory.resolve(StoreLock.NAME);
+        final Path lock = Files.createDirectories(own).resolve(StoreLock.NAME);
+        try {
+            Files.createFile(lock, PrivateFiles.modeOfNew(model));
+        } catch (final FileAlreadyExistsException _) {
+            // from an earlier process
         }
+        Path path = directory;
+        for (final Path name : directory.relativize(lock)) {
+            path = path.resolve(name);
+            if (Files.isSymbolicLink(path)) { // it can lead to files of other users
+                break;
+            }
+            PrivateFiles.keepOwner(path, model);
+        }
+        return own;
     }
 }

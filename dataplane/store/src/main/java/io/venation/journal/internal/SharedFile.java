@@ -3,7 +3,6 @@ package io.venation.journal.internal;
 import io.venation.internal.SystemLock;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
-import io.venation.store.StoreLock;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -214,13 +212,6 @@ public final class SharedFile {
                         .put(encode(0, siteId, position))
                         .put(encode(1, siteId, position))
                         .flip());
-        for (final Path path :
-                List.of(own.resolve(NAME), own.resolve(LOCK_NAME), own.resolve(StoreLock.NAME), own, own.getParent())) {
-            if (!Files.isSymbolicLink(own) && !Files.isSymbolicLink(own.getParent())) {
-                JournalLock.keepOwner(
-                        path, directory.resolve(StoreLock.NAME)); // the link must read and change the position
-            }
-        }
     }
 
     private void writePage(final long number, final long siteId, final SharedPosition position) throws IOException {

@@ -6,7 +6,6 @@ import io.venation.codec.journal.HistoryKind;
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Epoch;
-import io.venation.journal.internal.JournalLock;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.control.ControlMap;
@@ -158,7 +157,6 @@ public final class JournalHistory {
         try {
             if (!isMirrored(directory)) {
                 files.replace(directory.resolve(NAME), ByteBuffer.wrap(file()));
-                JournalLock.keepOwner(directory.resolve(NAME));
                 control.onTakeOversChanged();
             }
         } catch (final IOException e) {

@@ -2,7 +2,6 @@ package io.venation.journal.internal.state;
 
 import io.venation.journal.SegmentHeader;
 import io.venation.journal.internal.Fields;
-import io.venation.journal.internal.JournalLock;
 import io.venation.journal.internal.SiteState;
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
@@ -105,7 +104,6 @@ public final class StateFiles {
                 files.force(path, file);
             }
             if (!state.isSettled) { // the file can be new
-                JournalLock.keepOwner(path);
                 files.forceDirectory(directory);
             }
         }

@@ -1,7 +1,6 @@
 package io.venation.link.internal.peer;
 
 import io.venation.journal.internal.Fields;
-import io.venation.journal.internal.JournalLock;
 import io.venation.link.internal.Trust;
 import io.venation.link.internal.wire.SiteFacts;
 import io.venation.store.StoreException;
@@ -93,7 +92,6 @@ record SiteFile(long commit, UUID streamId, SiteFacts facts, Original original, 
             if (!birth(pending).equals(birth)) { // a file system without birth times reports the last write instead
                 Files.setLastModifiedTime(pending, birth);
             }
-            JournalLock.keepOwner(pending);
             StoreFiles.PLAIN.force(pending, file);
         }
         Files.move(pending, directory.resolve("site-" + index), StandardCopyOption.ATOMIC_MOVE);

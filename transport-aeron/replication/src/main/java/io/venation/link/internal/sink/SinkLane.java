@@ -27,6 +27,7 @@ import io.venation.journal.internal.Watermark;
 import io.venation.link.LinkSink;
 import io.venation.link.StallCause;
 import io.venation.link.internal.Environment;
+import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.peer.OwnSite;
 import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.proof.HeadExchange;
@@ -460,7 +461,7 @@ final class SinkLane extends Lane {
                 entry.streaming(false);
                 entry.failure(failure.getMessage());
             } catch (final UncheckedIOException e) {
-                stream.report(stream.directory + ": " + sink.describe(e));
+                stream.report(FileErrors.describe(stream.directory, e));
             }
         }
     }

@@ -1,12 +1,11 @@
 package io.venation.link.internal.site;
 
-import io.venation.internal.PrivateFiles;
 import io.venation.journal.FrameJournal;
+import io.venation.journal.internal.JournalLock;
 import io.venation.journal.internal.Refusals;
 import io.venation.store.StoreFiles;
 import io.venation.store.StoreLock;
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -44,12 +43,6 @@ public final class SiteLocks {
     }
 
     static StoreLock take(final Path directory, final String name) throws IOException {
-        final Path own = Files.createDirectories(directory.resolve(name));
-        try {
-            Files.createFile(own.resolve(StoreLock.NAME), PrivateFiles.modeOfNew(own));
-        } catch (final FileAlreadyExistsException _) {
-            // from an earlier process
-        }
-        return StoreLock.take(own);
+        return StoreLock.take(JournalLock.createBelow(directory, directory.resolve(name)));
     }
 }

@@ -10,6 +10,7 @@ import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
+import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.source.SourceStream;
 import io.venation.link.internal.wire.LinkProtocol;
@@ -144,10 +145,7 @@ final class SiteStream implements AutoCloseable {
         } catch (final IOException | UncheckedIOException e) {
             final IOException cause =
                     e instanceof final UncheckedIOException wrapper ? wrapper.getCause() : (IOException) e;
-            logOnce(
-                    cause instanceof StoreException
-                            ? cause.getMessage()
-                            : directory + ": " + FileCommitter.reason(cause));
+            logOnce(FileErrors.describe(directory, cause));
             if (served == null) {
                 publish(Report.Kind.UNKNOWN, null, false, "");
             } else if (served.loss() == null) {

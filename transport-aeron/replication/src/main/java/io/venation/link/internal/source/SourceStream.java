@@ -1,6 +1,5 @@
 package io.venation.link.internal.source;
 
-import io.venation.file.FileCommitter;
 import io.venation.frame.OffHeap;
 import io.venation.frame.PrintableText;
 import io.venation.frame.SealedFrameLayout;
@@ -18,6 +17,7 @@ import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.LinkSource;
 import io.venation.link.internal.Environment;
+import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.peer.Peers;
 import io.venation.link.internal.proof.HeadSigner;
@@ -278,7 +278,7 @@ public final class SourceStream implements AutoCloseable {
     }
 
     public void report(final IOException error) {
-        reportLasting(directory + ": " + FileCommitter.reason(error));
+        reportLasting(FileErrors.describe(directory, error));
     }
 
     /** Logs a problem that each attempt has, once a minute. */

@@ -14,9 +14,9 @@ import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.frame.PrintableText;
 import io.venation.link.internal.Environment;
+import io.venation.link.internal.FileErrors;
 import io.venation.session.SessionException;
 import io.venation.session.SessionHandler;
-import io.venation.store.StoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -204,11 +204,9 @@ public abstract class LinkSession<L extends Lane> implements SessionHandler {
 
     /** Ends a lane, or throws if the session must end. */
     public final void fail(final L lane, final Exception error) {
-        final SessionException failure = switch (error) {
-            case final SessionException e -> e;
-            case final StoreException e -> new SessionException(e.getMessage(), e);
-            default -> new SessionException(lane.directory() + ": " + describe(error), error);
-        };
+        final SessionException failure = error instanceof final SessionException own
+                ? own
+                : new SessionException(FileErrors.describe(lane.directory(), error), error);
         if (lane.id == Lane.SOLE || failure.code() == FailureCode.PROTOCOL_VIOLATION) {
             throw failure;
         }

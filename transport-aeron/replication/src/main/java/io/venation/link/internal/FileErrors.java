@@ -1,0 +1,23 @@
+package io.venation.link.internal;
+
+import io.venation.file.FileCommitter;
+import io.venation.store.StoreException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+
+/** Describes the errors of a journal's files for the operator. */
+public final class FileErrors {
+    private FileErrors() {}
+
+    /** Returns one line that begins with the directory, or with the file if its owner or mode is the cause. */
+    public static String describe(final Path directory, final Throwable error) {
+        return switch (error) {
+            case final UncheckedIOException e -> describe(directory, e.getCause());
+            case final StoreException e -> e.getMessage();
+            case final AccessDeniedException e ->
+                e.getFile() + ": Permission denied. Give it to the user of this service, with chown";
+            default -> directory + ": " + FileCommitter.reason(error);
+        };
+    }
+}
