@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.venation.SmallDisk;
 import io.venation.aeron.FreePort;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
@@ -205,6 +207,45 @@ final class ThreeSitesTest extends LinkSites {
         assertEquals(0, replicated(2), "the site can have moved");
         start("b", "a");
         until(() -> replicated(2) == 5);
+    }
+
+    @Test
+    void shouldCountASiteOnceThatHasMovedTwiceUnseen() throws Exception {
+        copyToB();
+        copyDirectory("b", "c");
+        start("c");
+        stop("c");
+        copyDirectory("c", "d");
+        start("d", "a");
+        until(() -> at("a", control -> control.peer("d").confirmed()) == 3);
+
+        assertEquals(0, replicated(2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("slow")
+    void shouldNotGiveUpOfferedFramesForAFullDisk(final boolean hasLane) throws Exception {
+        final Path disk = Files.createDirectory(folder.resolve("b"));
+        assumeTrue(SmallDisk.mount(disk, "size=2m"), "skipped: this user may not mount");
+        try {
+            copyToB();
+            write("a/s", texts("y".repeat(10_000), 3));
+            stop("a");
+            start("b", hasLane ? "a" : "c");
+            SmallDisk.fillUp(disk);
+            start("a", "b");
+            final String refusal = assertThrows(IllegalStateException.class, () -> promote("b", true))
+                    .getMessage();
+
+            assertTrue(refusal.contains("because the disk is full"), refusal);
+            assertFalse(refusal.contains("--force"), refusal);
+            Files.delete(disk.resolve("filler"));
+            assertEquals(Epoch.Cause.SWITCHOVER, promote("b", true).epoch().cause());
+            assertEquals(read("a/s"), read("b/s"));
+        } finally {
+            SmallDisk.unmount(disk);
+        }
     }
 
     @Test

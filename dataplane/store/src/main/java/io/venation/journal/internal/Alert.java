@@ -38,7 +38,7 @@ public enum Alert {
         return peer
                 + switch (this) {
                     case NOT_PERMITTED ->
-                        " has taken the stream over or wants to, but lacks the permission promote:" + stream
+                        " is or follows a site that has taken the stream over, but lacks the permission promote:" + stream
                                 + ", so this site continues. If that is a drill, give that site a new directory afterwards. Otherwise add the permission with `venation keys trust`";
                     case CONFLICT ->
                         " has another original than this site. Choose one, and start the link at the sites of the other with --rewind";

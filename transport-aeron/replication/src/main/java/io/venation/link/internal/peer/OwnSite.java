@@ -72,7 +72,9 @@ public final class OwnSite {
         store(
                 new SiteFacts(
                         known.isBound() ? known.facts().id() : ids.get(),
-                        known.isBound() ? known.facts().parent() : known.facts().tag(),
+                        known.isBound()
+                                ? known.facts().ancestors()
+                                : known.facts().ancestorsOfCopy(),
                         first,
                         provenance()),
                 known.original());
@@ -81,7 +83,7 @@ public final class OwnSite {
     /** Notes that the journal is about to skip the frames before a sequence. */
     public void skipTo(final long sequence) throws IOException {
         final SiteFacts facts = established();
-        store(new SiteFacts(facts.id(), facts.parent(), sequence, facts.provenance()), best.original());
+        store(new SiteFacts(facts.id(), facts.ancestors(), sequence, facts.provenance()), best.original());
     }
 
     /** Prepares for the epoch and the frames of a source. The provenance is then true whether or not the journal gets them. */

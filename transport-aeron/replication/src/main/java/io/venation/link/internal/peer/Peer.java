@@ -63,7 +63,7 @@ public final class Peer {
     }
 
     Identity identity(final SiteFacts site) {
-        return new Identity(name, site.tag(), key(), site.parent());
+        return new Identity(name, site.tag(), key(), site.ancestors());
     }
 
     long key() {

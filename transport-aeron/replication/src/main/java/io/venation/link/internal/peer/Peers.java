@@ -172,7 +172,7 @@ public final class Peers {
 
     /**
      * Removes the earlier entries of a site durably, before its present one counts. An entry without an identity can be one of them, and so
-     * can the directory from which the site has moved. Those count again with their next report.
+     * can each directory from which the site has moved. Those count again with their next report.
      */
     void identify(final Peer peer, final Identity identity) throws IOException {
         final long directoryTag = identity.directory();
@@ -191,8 +191,7 @@ public final class Peers {
             if (other.sharesIdentity(directoryTag, keyTag)) {
                 log.accept("the site " + PrintableText.of(other.name()) + " is now called " + peer.name);
                 other.remove();
-            } else if (other.confirmed() > 0
-                    && (isKnown ? other.sharesIdentity(identity.parent(), Trust.NO_KEY) : entry.confirmed() == 0)) {
+            } else if (other.confirmed() > 0 && (isKnown ? identity.descendsFrom(other) : entry.confirmed() == 0)) {
                 other.durable(0, other.heardMs());
             }
         }

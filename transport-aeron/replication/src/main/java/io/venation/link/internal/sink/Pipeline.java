@@ -5,7 +5,6 @@ import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.FrameJournal;
 import io.venation.link.internal.Environment;
 import io.venation.seal.FrameVerifier;
-import io.venation.seal.ResultCode;
 import io.venation.session.SessionException;
 import io.venation.session.internal.FrameInput;
 import java.nio.file.Path;
@@ -30,6 +29,8 @@ final class Pipeline {
     private long handedEnd;
     /** That of the first run that has failed in a worker. */
     private Throwable failure;
+
+    private DiskFault diskFault;
 
     Pipeline(
             final Environment env,
@@ -72,10 +73,15 @@ final class Pipeline {
     }
 
     private void requireWritten(final long result) {
-        if (result < 0) {
-            throw new SessionException(
-                    directory + (result == ResultCode.DISK_FULL ? ": the disk is full" : ": the disk has failed"));
+        diskFault = DiskFault.of(result, env.clock());
+        if (diskFault != null) {
+            throw new SessionException(directory + ": " + diskFault.reason());
         }
+    }
+
+    /** Returns null unless the last append has failed. */
+    DiskFault diskFault() {
+        return diskFault;
     }
 
     static void requireGood(final FrameVerifier verifier, final long first, final int count, final int goodCount) {

@@ -1,6 +1,5 @@
 package io.venation.link.internal.sink;
 
-import io.venation.file.FileCommitter;
 import io.venation.frame.PrintableText;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.journal.FrameJournal;
@@ -12,6 +11,7 @@ import io.venation.journal.UnprovenReceipts;
 import io.venation.journal.internal.Lineage;
 import io.venation.link.LinkSink;
 import io.venation.link.internal.Environment;
+import io.venation.link.internal.FileErrors;
 import io.venation.link.internal.Worker;
 import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.peer.Peers;
@@ -26,6 +26,7 @@ import io.venation.session.SessionException;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -183,7 +184,7 @@ public final class SinkStream implements AutoCloseable {
     /** Describes the directory for a request. */
     SiteFacts facts() throws IOException {
         if (journal == null) {
-            return new SiteFacts(newId, 0, 0, Provenance.ALL);
+            return new SiteFacts(newId, List.of(), 0, Provenance.ALL);
         }
         peers.own.establish(UUID::randomUUID);
         return peers.own.facts();
@@ -214,6 +215,11 @@ public final class SinkStream implements AutoCloseable {
 
     public long keptFrom() {
         return keptFrom;
+    }
+
+    /** Returns null unless the last append has failed. */
+    public DiskFault diskFault() {
+        return pipeline == null ? null : pipeline.diskFault();
     }
 
     Pipeline pipeline() {
@@ -314,7 +320,7 @@ public final class SinkStream implements AutoCloseable {
                     task.run(current);
                 }
             } catch (final IOException e) {
-                events.add(directory + ": " + FileCommitter.reason(e));
+                events.add(FileErrors.describe(directory, e));
             }
         };
         if (disks.areSeveral()) {

@@ -10,6 +10,7 @@ import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.peer.Peer;
+import io.venation.link.internal.sink.DiskFault;
 import io.venation.link.internal.wire.Report;
 import io.venation.link.internal.wire.ReportExchange;
 import io.venation.seal.FrameVerifier;
@@ -40,6 +41,7 @@ final class Canvass {
 
     private Fetched fetched;
     private boolean isFetching;
+    private DiskFault fetchFault;
 
     Canvass(final SiteStream stream, final long nowNs) {
         this.stream = stream;
@@ -149,11 +151,18 @@ final class Canvass {
             for (int i = 0; i < count && journal.next() == next + i; i++) {
                 frame.asByteBuffer().put(0, batch.frames(), i * SealedFrameLayout.LENGTH, SealedFrameLayout.LENGTH);
                 if ((verifier.verify(frame.address(), SealedFrameLayout.STRIDE, 1, next + i, true) & 1) != 0) {
-                    journal.append(frame.address(), SealedFrameLayout.STRIDE, 1);
+                    fetchFault = DiskFault.of(
+                            journal.append(frame.address(), SealedFrameLayout.STRIDE, 1), stream.site.env.clock());
                 }
             }
             verifier.trim();
         }
+    }
+
+    /** Returns null unless this site's disk has refused the frames of another site during this promotion. */
+    DiskFault diskFault() {
+        final DiskFault ofLane = stream.following.diskFault();
+        return ofLane != null && ofLane.timeNs() - startNs >= 0 ? ofLane : fetchFault;
     }
 
     /** Names the frames that other sites have reported, and that this one lacks. */

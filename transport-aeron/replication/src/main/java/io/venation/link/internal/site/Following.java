@@ -6,6 +6,7 @@ import io.venation.journal.JournalReader;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
+import io.venation.link.internal.sink.DiskFault;
 import io.venation.link.internal.sink.SinkStream;
 import io.venation.link.internal.wire.Report;
 import java.io.IOException;
@@ -49,6 +50,11 @@ final class Following {
 
     boolean hasFailed() {
         return copy != null && copy.finalFailure() != null;
+    }
+
+    /** Returns null unless the journal has refused the last frames of its source. */
+    DiskFault diskFault() {
+        return copy == null ? null : copy.diskFault();
     }
 
     /** Returns whether the source has been told of all frames. */

@@ -6,6 +6,7 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
+import io.venation.link.internal.sink.DiskFault;
 import io.venation.store.StoreException;
 import java.io.IOException;
 import java.util.Comparator;
@@ -237,10 +238,15 @@ final class Succession {
     }
 
     private void conclude(final Obstacle obstacle) throws IOException {
-        final String refusal = pending.isForced() ? takeOver(obstacle) : obstacle.reason();
+        final DiskFault fault = canvass.diskFault();
+        // A take-over would give up frames that other sites offer, for an original that cannot write.
+        final String refusal = fault != null
+                ? "this site cannot store the frames of the other sites, because " + fault.reason()
+                        + ". Correct that, or promote another site"
+                : pending.isForced() ? takeOver(obstacle) : obstacle.reason();
         if (refusal != null) {
             final String answer = refusal + ". " + whereabouts(obstacle)
-                    + (pending.isForced() || obstacle.original() != null ? "" : Losses.adviseForce(canvass.missing()));
+                    + (pending.isForced() || fault != null || obstacle.original() != null ? "" : Losses.adviseForce(canvass.missing()));
             stream.served.control.update(state -> state.request = pending.equals(state.request)
                     ? new SiteState.Request(pending.id(), pending.isForced(), answer)
                     : state.request);

@@ -4,34 +4,50 @@ import io.venation.journal.internal.Fields;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Describes the directory of a stream to another site.
  *
  * @param id         random; {@link #NO_ID} if the directory has none.
- * @param parent     the {@link #tag} of the directory from which this one was copied, or 0.
+ * @param ancestors  the {@link #tag}s of the directories from which this one was copied in turn, the latest first.
  * @param first      the directory has received all frames from here on. Its retention can have deleted some since.
  * @param provenance of its frames.
  */
-public record SiteFacts(UUID id, long parent, long first, Provenance provenance) {
+public record SiteFacts(UUID id, List<Long> ancestors, long first, Provenance provenance) {
     public static final UUID NO_ID = new UUID(0, 0);
 
     /** What is assumed of an earlier release. */
-    public static final SiteFacts UNKNOWN = new SiteFacts(NO_ID, 0, 0, Provenance.ALL);
+    public static final SiteFacts UNKNOWN = new SiteFacts(NO_ID, List.of(), 0, Provenance.ALL);
+
+    private static final int ANCESTOR_LIMIT = 16;
 
     /** Returns 64 bits of the id, 0 without one. */
     public long tag() {
         return id.getMostSignificantBits() ^ id.getLeastSignificantBits();
     }
 
+    /** Returns the ancestors of a copy of this directory. */
+    public List<Long> ancestorsOfCopy() {
+        return Stream.concat(Stream.of(tag()), ancestors.stream())
+                .filter(tag -> tag != 0)
+                .limit(ANCESTOR_LIMIT)
+                .toList();
+    }
+
     public SiteFacts with(final Provenance other) {
-        return new SiteFacts(id, parent, first, other);
+        return new SiteFacts(id, ancestors, first, other);
     }
 
     public void write(final DataOutput out) throws IOException {
         Fields.writeId(out, id);
-        out.writeLong(parent);
+        out.writeByte(ancestors.size());
+        for (final long ancestor : ancestors) {
+            out.writeLong(ancestor);
+        }
         out.writeLong(first);
         out.writeLong(provenance.end());
         out.writeLong(provenance.originalKey());
@@ -39,9 +55,14 @@ public record SiteFacts(UUID id, long parent, long first, Provenance provenance)
 
     /** Reads facts, which can come from another site. */
     public static SiteFacts read(final DataInput in) throws IOException {
+        final UUID id = Fields.readId(in);
+        final List<Long> ancestors = new ArrayList<>();
+        for (int count = in.readUnsignedByte(); count > 0; count--) {
+            ancestors.add(in.readLong());
+        }
         return new SiteFacts(
-                Fields.readId(in),
-                in.readLong(),
+                id,
+                List.copyOf(ancestors),
                 Fields.readCount(in, Fields.SEQUENCE_LIMIT),
                 new Provenance(Math.max(Provenance.NOTHING, in.readLong()), in.readLong()));
     }

@@ -227,7 +227,8 @@ public final class LinkStatusCommand extends StorageCommand {
     private static String line(final PeerStatus peer) {
         final StringBuilder line = new StringBuilder();
         if (peer.roundTripNs() != PeerStatus.UNKNOWN) {
-            line.append(String.format(Locale.ROOT, "%.3g ms, ", peer.roundTripNs() / 1e6));
+            final double ms = peer.roundTripNs() / 1e6;
+            line.append(String.format(Locale.ROOT, ms < 100 ? "%.3g ms, " : "%,.0f ms, ", ms));
         }
         if (peer.lossPpm() != PeerStatus.UNKNOWN) {
             line.append(String.format(Locale.ROOT, "%.1f %% lost, ", peer.lossPpm() / 1e4));
