@@ -89,20 +89,21 @@ public final class PrivateFiles {
         return ORDINARY_FILE;
     }
 
-    /** Gives a file of root to the owner of a lock file, if that exists. So a command of root does not shut a service out. */
-    public static void keepOwner(final Path file, final Path lock) {
+    /** Gives a file of root to the owner of another file or directory, if that exists. So a command of root does not shut a service out. */
+    public static void keepOwner(final Path file, final Path model) {
         if (!file.getFileSystem().equals(FileSystems.getDefault())) {
             return;
         }
         try {
             if (Files.getAttribute(file, "unix:uid", LinkOption.NOFOLLOW_LINKS).equals(ROOT)
-                    && !Files.getAttribute(lock, "unix:uid").equals(ROOT)) {
+                    && !Files.getAttribute(model, "unix:uid").equals(ROOT)) {
                 for (final String attribute : List.of("unix:gid", "unix:uid")) {
-                    Files.setAttribute(file, attribute, Files.getAttribute(lock, attribute), LinkOption.NOFOLLOW_LINKS);
+                    Files.setAttribute(
+                            file, attribute, Files.getAttribute(model, attribute), LinkOption.NOFOLLOW_LINKS);
                 }
             }
         } catch (final IOException _) {
-            // There is no lock file, or this user is not root.
+            // The model is missing, or this user is not root.
         }
     }
 

@@ -9,6 +9,7 @@ import io.venation.tuning.internal.UserDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -353,6 +354,8 @@ public final class KeyDirectory {
     public TrustedNodes trustedOrNone() {
         try {
             return trusted();
+        } catch (final AccessDeniedException e) { // its message is only the path
+            return TrustedNodes.unreadable(e.getFile() + ": Permission denied");
         } catch (final IOException e) {
             return TrustedNodes.unreadable(e.getMessage());
         }
@@ -406,6 +409,7 @@ public final class KeyDirectory {
                             Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
                             PrivateFiles.FILE);
                     SystemLock _ = SystemLock.take(channel)) {
+                PrivateFiles.keepOwner(path.resolve(LOCK), path);
                 return change.run();
             }
         }
@@ -422,6 +426,7 @@ public final class KeyDirectory {
         Files.deleteIfExists(temporary); // a killed process may have left it
         try (FileChannel channel = FileChannel.open(
                 temporary, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), PrivateFiles.FILE)) {
+            PrivateFiles.keepOwner(temporary, path);
             FileChannels.write(channel, ByteBuffer.wrap(contents), 0);
             channel.force(false);
         } catch (final IOException e) {

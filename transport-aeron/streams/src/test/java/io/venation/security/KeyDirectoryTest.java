@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.TestJvm;
 import java.io.IOException;
@@ -55,6 +56,17 @@ class KeyDirectoryTest {
         assertEquals(id, NodeId.parse(id.toString()));
         assertEquals("rwx------", mode(path));
         assertEquals("rw-------", mode(path.resolve("key.p12")));
+    }
+
+    @Test
+    void shouldLeaveTheFilesToTheOwnerIfRootChangesThem() throws IOException {
+        final NodeId id = keys.key().id();
+        assumeTrue((int) Files.getAttribute(path, "unix:uid") == 0, "skipped: only root can give files away");
+        Files.setAttribute(path, "unix:uid", 1_234);
+        keys.trust("peer", id, "");
+
+        assertEquals(1_234, Files.getAttribute(path.resolve(KeyDirectory.TRUSTED), "unix:uid"));
+        assertEquals(1_234, Files.getAttribute(path.resolve("lock"), "unix:uid"));
     }
 
     @Test
