@@ -502,9 +502,28 @@ public final class JournalRepair implements AutoCloseable {
         }
     }
 
+    /**
+     * Lets the intact frames after the first unproven one move too, because an older file can have left too little room before them. A crash
+     * can damage them meanwhile, so the other site must have them. Returns false if that is not so, or the writer still appends there.
+     */
+    private boolean addLaterFrames(final long limit) throws IOException {
+        if (Math.min(otherEnd, control.durable()) < limit || !hasProof()) {
+            return false;
+        }
+        for (long sequence = segment + 1; sequence < limit; sequence++) {
+            if (unproven.contains(sequence - 1) && !unproven.contains(sequence)) {
+                if (read(sequence) == 0) {
+                    return false;
+                }
+                unproven.put(directory, sequence, reader.address(), true);
+            }
+        }
+        return true;
+    }
+
     private boolean moveUnproven() throws IOException {
         try (Segment file = Segment.openToWrite(directory, control.file, segment)) {
-            if (!unproven.fitInto(file)) {
+            if (!unproven.fitInto(file) && !(addLaterFrames(file.limit) && unproven.fitInto(file))) {
                 return false;
             }
             forgetOtherHistory();

@@ -96,7 +96,8 @@ final class LinkSimulationTest {
                 9_100_001_387L,
                 9_100_005_281L,
                 9_200_002_877L,
-                610_342_896_708_001_542L
+                610_342_896_708_001_542L,
+                610_342_896_708_005_122L
             })
     void shouldKeepGuaranteesInRareRunsWithAllFaults(final long seed) {
         assertNull(run(seed).failure());
