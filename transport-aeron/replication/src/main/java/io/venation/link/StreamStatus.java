@@ -214,7 +214,7 @@ public record StreamStatus(
             warnings.add(
                     site.connection().name() + " has not seen epoch "
                             + state.epoch().text()
-                            + ", so it can still write or acknowledge in an earlier one. Connect it, or keep writers away from it");
+                            + ", as far as this site knows. So it can still write or acknowledge in an earlier one. Connect it, or keep writers away from it");
         }
         if (!site.lacks().isEmpty()) {
             warnings.add(site.lacks());

@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.venation.ShownExamples;
+import io.venation.SmallDisk;
 import io.venation.SmallProfile;
 import io.venation.aeron.FreePort;
 import io.venation.aeron.LatticePlane;
@@ -19,6 +21,7 @@ import io.venation.journal.SegmentFiles;
 import io.venation.journal.internal.Alert;
 import io.venation.link.internal.proof.SignedHeads;
 import io.venation.link.internal.scrub.Verification;
+import io.venation.link.internal.site.Promotion;
 import io.venation.link.internal.site.SiteLocks;
 import io.venation.seal.ResultCode;
 import io.venation.security.KeyDirectory;
@@ -143,6 +146,40 @@ final class LinkSiteTest {
         });
         ShownExamples.assertShown(getClass(), "site", "docs/guides/link.md");
         ShownExamples.assertShown(getClass(), "promote", "docs/operating/failover.md");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("slow")
+    void shouldWarnIfTheFormerOriginalCannotUseItsDisk(final boolean isFull, @TempDir final Path disk)
+            throws Exception {
+        assumeTrue(SmallDisk.mount(disk, "size=2m"), "skipped: this user may not mount");
+        ordersA = disk.resolve("orders");
+        try {
+            runBoth(_ -> {
+                try (LinkMessageWriter writer = replicatedWriter(ordersA)) {
+                    assertTrue(writer.awaitAcknowledged(replayInputAfter(-1, writer), TIMEOUT));
+                }
+                if (isFull) {
+                    SmallDisk.fillUp(disk);
+                }
+                try (Promotion promotion = new Promotion(ordersB, false, Kernels.select(), SystemEpochClock.INSTANCE);
+                        JournalControl a = JournalControl.open(ordersA);
+                        JournalControl b = JournalControl.open(ordersB)) {
+                    await(() -> promotion.poll() != null);
+                    final Promotion.Result result = promotion.poll();
+                    await(() -> promotion.pollFollower(result, 0) != null
+                            || b.peer("site-a").failure().contains("No space"));
+                    final String warnings =
+                            promotion.pollFollower(result, 60_000).warnings().toString();
+
+                    assertTrue(warnings.matches(isFull ? ".site-a does not follow .*No space.*" : ".."), warnings);
+                    assertTrue(a.peer("site-b").isSource());
+                }
+            });
+        } finally {
+            SmallDisk.unmount(disk);
+        }
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Epoch;
+import io.venation.journal.internal.Role;
 import io.venation.link.internal.site.Promotion;
 import io.venation.link.internal.wire.Dialect;
 import io.venation.link.internal.wire.LinkProtocol;
@@ -275,8 +276,13 @@ final class ThreeSitesTest extends LinkSites {
         restarts = true;
         start("b", "a", "b", "c");
         until(() -> logged("--restart waits, because c") > 0 || has("b", 40));
+        final String status = at(
+                "b",
+                control -> control.peer("a").alert() + " " + control.peer("a").failure());
+        assertTrue(status.startsWith("GAP_WAITS --restart waits, because c "), status);
         start("c", "a", "b");
         until(() -> has("b", 40));
+        until(() -> at("b", control -> control.peer("a").alert()) == null);
 
         assertEquals(read("c/s"), read("b/s"));
         assertEquals(1, logged("the peer b is this site"));
@@ -343,6 +349,32 @@ final class ThreeSitesTest extends LinkSites {
 
         assertEquals(Epoch.Cause.SWITCHOVER, result.epoch().cause());
         assertTrue(result.warnings().getFirst().startsWith("a cannot follow this site"), result::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldNameTheOtherFramesOfARestoredOriginal(final int lostCount) throws Exception {
+        copyToB();
+        stop("a");
+        copyDirectory("a", "restored");
+        write("a/s", texts("y", lostCount));
+        start("a");
+        start("b", "a");
+        until(() -> has("b", 3 + lostCount));
+        stop("a");
+        stop("b");
+        write("restored/s", texts("z", 1));
+        startAs("restored", "a", "b");
+        start("b");
+        final String refusal = assertThrows(IllegalStateException.class, () -> promote("b", false))
+                .getMessage();
+
+        assertTrue(refusal.contains("a has other frames than this site"), refusal);
+        assertEquals(
+                new Role.Original(), at("restored", control -> control.state().role()));
+        assertEquals(
+                List.of("a has other frames than this site, before frame 4. They are given up"),
+                promote("b", true).warnings());
     }
 
     @ParameterizedTest

@@ -24,7 +24,9 @@ public enum Alert {
     /** Two processes have the identity of the site. */
     DUPLICATE(9),
     /** The site has begun after frames that still wait for their acknowledgement. */
-    BEGAN_LATE(10);
+    BEGAN_LATE(10),
+    /** As {@link #OVERTAKEN}, but the gap is allowed, and waits for the answer of another peer. */
+    GAP_WAITS(11);
 
     /** In the control file. */
     public final int code;
@@ -38,7 +40,8 @@ public enum Alert {
         return peer
                 + switch (this) {
                     case NOT_PERMITTED ->
-                        " is or follows a site that has taken the stream over, but lacks the permission promote:" + stream
+                        " is or follows a site that has taken the stream over, but lacks the permission promote:"
+                                + stream
                                 + ", so this site continues. If that is a drill, give that site a new directory afterwards. Otherwise add the permission with `venation keys trust`";
                     case CONFLICT ->
                         " has another original than this site. Choose one, and start the link at the sites of the other with --rewind";
@@ -51,6 +54,8 @@ public enum Alert {
                         " is a copy too, and neither site reaches an original. If it is lost or has lost its directory, run `venation link promote --force` at one site";
                     case OVERTAKEN ->
                         " has deleted the next frames of this site. To continue without them, start the link here with --restart";
+                    case GAP_WAITS ->
+                        " has deleted the next frames of this site, and another peer can still have them. Connect that peer. If it is lost, start the link here without it as a --peer";
                     case DUPLICATE ->
                         " runs twice: two processes have its name, its key or the id of its directory, and only the first one counts. Stop one, or give it its own --name or key and a new directory";
                     case BEGAN_LATE ->

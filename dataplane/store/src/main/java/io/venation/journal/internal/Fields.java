@@ -71,10 +71,13 @@ public final class Fields {
     }
 
     public static ChainPosition readPosition(final DataInput in) throws IOException {
-        final long sequence = readCount(in, SEQUENCE_LIMIT);
-        final byte[] head = new byte[ReceiptLayout.DIGEST_LENGTH];
-        in.readFully(head);
-        return new ChainPosition(sequence, Digest.read(head, 0));
+        return new ChainPosition(readCount(in, SEQUENCE_LIMIT), readDigest(in));
+    }
+
+    public static Digest readDigest(final DataInput in) throws IOException {
+        final byte[] bytes = new byte[ReceiptLayout.DIGEST_LENGTH];
+        in.readFully(bytes);
+        return Digest.read(bytes, 0);
     }
 
     /** Reads an i64, and throws unless it is between 0 and a limit. */

@@ -333,7 +333,12 @@ final class SinkLane extends Lane {
         sourceMessageCount = reply.messageCount();
         switch (reply.result()) {
             case STREAMING -> {
-                position();
+                try {
+                    position();
+                } catch (final IOException e) {
+                    announce(env.epochClock().time()); // the status then shows the error with this source
+                    throw e;
+                }
                 follow();
                 onWatermark(0); // frames can overtake the first beat
             }

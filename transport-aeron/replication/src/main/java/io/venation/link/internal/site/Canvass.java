@@ -189,7 +189,7 @@ final class Canvass {
     }
 
     /** Names the sites whose frames a take-over can give up, beyond those that are {@linkplain #missing missing}. */
-    List<String> warnings() {
+    List<String> warnings() throws IOException {
         final Set<String> silent = silent();
         final List<String> warnings = new ArrayList<>();
         if (!silent.isEmpty()) {
@@ -212,6 +212,9 @@ final class Canvass {
             if (journal != null && journal.durable() > endOf(peer, journal)) {
                 warnings.add(peer.name + " has frames of another original, in epoch "
                         + journal.lineage().last().text() + ". They are given up");
+            } else if (journal != null && stream.served.differsFrom(journal)) {
+                warnings.add(peer.name + " has other frames than this site, before frame " + journal.durable()
+                        + ". They are given up");
             } else if (journal != null && journal.isOriginal() && !silent.contains(peer.name)) {
                 warnings.add(peer.name + " still runs as the original. Data that it has not sent is given up");
             }

@@ -3,6 +3,7 @@ package io.venation.link.internal.site;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
+import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Lineage;
 import io.venation.journal.internal.SiteState;
@@ -137,8 +138,14 @@ final class Following {
         for (final Site.Link link : links) {
             if (!lacksNext(link)
                     && choice.mayHaveFramesBefore(link, refusals.get(best).keptFrom())) {
-                stream.logOnce("--restart waits, because " + link.name() + " can still have frames that " + best.name()
-                        + " has deleted. If that site is lost, start the link without it as a --peer");
+                final String reason = "--restart waits, because " + link.name() + " can still have frames that "
+                        + best.name() + " has deleted. If that site is lost, start the link without it as a --peer";
+                stream.logOnce(reason);
+                final PeerStatus source = stream.served.peers.named(best.peer()).entry();
+                if (source.alert() == Alert.OVERTAKEN) { // its advice is --restart
+                    source.alert(Alert.GAP_WAITS);
+                    source.failure(reason);
+                }
                 return null;
             }
         }
@@ -152,7 +159,10 @@ final class Following {
     private boolean isOutdated(final Site.Link link, final Refusal refusal) {
         final boolean isPassed = refusal.keptFrom() >= 0 && (end() < refusal.next() || end() >= refusal.keptFrom());
         if (isPassed && stream.served != null) {
-            stream.served.peers.list().forEach(peer -> peer.clear(Alert.OVERTAKEN));
+            stream.served.peers.list().forEach(peer -> {
+                peer.clear(Alert.OVERTAKEN);
+                peer.clear(Alert.GAP_WAITS);
+            });
         }
         return isPassed || !Objects.equals(refusal.lineage(), lineageOf(link));
     }

@@ -1,9 +1,11 @@
 package io.venation.link.internal.site;
 
+import io.venation.frame.PrintableText;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalReader;
+import io.venation.journal.PeerStatus;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.SiteState;
@@ -13,6 +15,7 @@ import io.venation.store.StoreLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import org.agrona.CloseHelper;
@@ -36,6 +39,9 @@ public final class Promotion implements AutoCloseable {
     /** A service that was started together with the command takes its lock within this time. */
     private static final long START_MS = 5_000;
 
+    /** After a switchover, the former original follows within this time. */
+    private static final long FOLLOW_MS = 5_000;
+
     private final Path directory;
     private final boolean isForced;
     private final FrameKernels kernels;
@@ -50,6 +56,9 @@ public final class Promotion implements AutoCloseable {
     private StoreLock lock;
     /** What the journal lacked at the start. A service of release 0.2.0 records no outcome. */
     private final String missing;
+
+    /** The site that this copy has last followed, or null. */
+    private PeerStatus source;
 
     public Promotion(final Path directory, final boolean isForced, final FrameKernels kernels, final EpochClock clock)
             throws IOException {
@@ -116,6 +125,10 @@ public final class Promotion implements AutoCloseable {
             final List<String> outcome = state.request.answer().lines().toList();
             return new Result(epoch, true, outcome.getFirst(), outcome.subList(1, outcome.size()));
         }
+        source = control.peers().stream()
+                .filter(PeerStatus::isSource)
+                .max(Comparator.comparingLong(PeerStatus::heardMs))
+                .orElse(source);
         if (!SiteLocks.isHeld(directory, SiteLocks.RUN)) {
             if (isForced
                     && Files.exists(directory.resolve(SiteLocks.RUN))
@@ -135,6 +148,27 @@ public final class Promotion implements AutoCloseable {
             throw new StoreException(directory, "is not promoted: " + state.request.answer());
         }
         return null;
+    }
+
+    /**
+     * Checks that the former original follows after a switchover. Only its attempt shows some obstacles, such as a full disk.
+     *
+     * @param elapsedMs since {@link #poll} has returned the result.
+     * @return null while it is worth waiting. Otherwise the result, with a further warning if that site does not follow.
+     */
+    public Result pollFollower(final Result result, final long elapsedMs) {
+        if (source == null
+                || result.epoch().cause() != Epoch.Cause.SWITCHOVER
+                || !result.warnings().isEmpty()
+                || (source.isIn(result.epoch().id())
+                        && source.confirmed() >= result.epoch().sequence())) {
+            return result;
+        }
+        final String warning = source.name() + " does not follow this site yet, so it acknowledges nothing"
+                + (source.failure().isEmpty() ? "" : ": " + source.failure());
+        return elapsedMs < FOLLOW_MS
+                ? null
+                : new Result(result.epoch(), result.isChanged(), result.missing(), List.of(PrintableText.of(warning)));
     }
 
     /** Lets the {@link Watermark} of this original rise without other sites, until one has caught up. */

@@ -204,7 +204,7 @@ final class Succession {
     }
 
     /** The site asks only an original that has answered, because the grant must be able to come back. */
-    private Obstacle ask(final Heard original, final long stalledNs) {
+    private Obstacle ask(final Heard original, final long stalledNs) throws IOException {
         final String name = original.name();
         final String fault = original.report().inquiry().fault();
         if (!fault.isEmpty() && stalledNs >= FAULT_NS) {
@@ -221,6 +221,11 @@ final class Succession {
                 return new Obstacle(
                         name + " lacks the permission promote:" + PrintableText.of(stream.name)
                                 + " here, so it cannot hand over",
+                        name);
+            }
+            if (phase == State.CATCHING_UP && stream.served.differsFrom(original.journal())) {
+                return new Obstacle( // this site could not enter the granted epoch
+                        name + " has other frames than this site, as after a restore. To give those up, add --force",
                         name);
             }
             phase = State.ASKING;
@@ -246,7 +251,9 @@ final class Succession {
                 : pending.isForced() ? takeOver(obstacle) : obstacle.reason();
         if (refusal != null) {
             final String answer = refusal + ". " + whereabouts(obstacle)
-                    + (pending.isForced() || fault != null || obstacle.original() != null ? "" : Losses.adviseForce(canvass.missing()));
+                    + (pending.isForced() || fault != null || obstacle.original() != null
+                            ? ""
+                            : Losses.adviseForce(canvass.missing()));
             stream.served.control.update(state -> state.request = pending.equals(state.request)
                     ? new SiteState.Request(pending.id(), pending.isForced(), answer)
                     : state.request);

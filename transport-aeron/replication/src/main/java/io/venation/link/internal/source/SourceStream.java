@@ -10,6 +10,7 @@ import io.venation.journal.JournalReader;
 import io.venation.journal.JournalRepair;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
+import io.venation.journal.SegmentHeader;
 import io.venation.journal.StreamContent;
 import io.venation.journal.UnprovenReceipts;
 import io.venation.journal.internal.ChainPosition;
@@ -27,6 +28,7 @@ import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.link.internal.wire.RefusedDatagrams;
 import io.venation.link.internal.wire.Report;
 import io.venation.link.internal.write.Originals;
+import io.venation.receipt.Digest;
 import io.venation.session.SessionException;
 import io.venation.store.StoreException;
 import java.io.ByteArrayOutputStream;
@@ -35,6 +37,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -191,18 +194,33 @@ public final class SourceStream implements AutoCloseable {
     /** Describes the journal to other sites. Returns null while its state may not be durable. */
     public Report.Journal describe() throws IOException {
         final SiteState state = control.state();
+        final JournalControl.Position end = Objects.requireNonNullElseGet(
+                control.durablePosition(), () -> new JournalControl.Position(control.durable(), SegmentHeader.NO_HEAD));
         return state.isSettled || state.commit == 0
                 ? new Report.Journal(
                         control.header().streamId(),
                         state.lineage,
                         state.role().isCopy(),
                         state.role().fence() != null,
-                        control.durable(),
+                        end.sequence(),
                         messageCount(),
                         state.role().grant(),
                         control.first(),
+                        end.chainHead(),
                         peers.own.facts())
                 : null;
+    }
+
+    /** Returns whether another site is known to have other frames before its end. A longer journal cannot be compared. */
+    public boolean differsFrom(final Report.Journal other) throws IOException {
+        final JournalControl.Position end = control.durablePosition();
+        if (end == null || other.durable() > end.sequence() || other.chainHead().equals(SegmentHeader.NO_HEAD)) {
+            return false;
+        }
+        try (JournalReader reader = newReader()) {
+            final Digest own = other.durable() == end.sequence() ? end.chainHead() : reader.chainHead(other.durable());
+            return own != null && !own.equals(other.chainHead());
+        }
     }
 
     /** Notes that this original has had frames that it has lost. The writer stops until they are back. */

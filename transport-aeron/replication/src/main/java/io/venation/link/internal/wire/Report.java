@@ -3,9 +3,11 @@ package io.venation.link.internal.wire;
 import io.venation.frame.PrintableText;
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
+import io.venation.journal.SegmentHeader;
 import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Fields;
 import io.venation.journal.internal.Lineage;
+import io.venation.receipt.Digest;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -93,6 +95,7 @@ public record Report(
      * @param messageCount messages in them, or -1.
      * @param grant        the epoch that the site has granted to a successor, or null.
      * @param first        its first kept frame.
+     * @param chainHead    after its durable frames; {@link SegmentHeader#NO_HEAD} if it is unknown.
      */
     public record Journal(
             UUID streamId,
@@ -103,6 +106,7 @@ public record Report(
             long messageCount,
             Epoch grant,
             long first,
+            Digest chainHead,
             SiteFacts site) {
         /** Returns whether the site is the original, as far as it knows. */
         public boolean isOriginal() {
@@ -132,6 +136,7 @@ public record Report(
             }
             if (dialect.hasIdentities()) {
                 out.writeLong(journal.first());
+                out.write(journal.chainHead().toBytes());
                 journal.site().write(out);
             }
         }
@@ -162,6 +167,7 @@ public record Report(
                         Math.max(PeerStatus.UNKNOWN, in.readLong()),
                         in.readBoolean() ? Epoch.read(in) : null,
                         dialect.hasIdentities() ? Fields.readCount(in, Fields.SEQUENCE_LIMIT) : 0,
+                        dialect.hasIdentities() ? Fields.readDigest(in) : SegmentHeader.NO_HEAD,
                         dialect.hasIdentities() ? SiteFacts.read(in) : SiteFacts.UNKNOWN);
         return new Report(
                 site,

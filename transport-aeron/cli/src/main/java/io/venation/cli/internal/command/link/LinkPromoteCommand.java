@@ -66,9 +66,18 @@ public final class LinkPromoteCommand extends StorageCommand {
                 promotion.continueAlone();
                 console().error("warning: " + StreamStatus.ALONE_WARNING);
             }
-            print(result);
+            print(awaitFollower(promotion, result));
         }
         return VenationMain.EXIT_OK;
+    }
+
+    private static Promotion.Result awaitFollower(final Promotion promotion, final Promotion.Result result) {
+        final long startNs = System.nanoTime();
+        Promotion.Result checked;
+        do {
+            checked = promotion.pollFollower(result, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
+        } while (checked == null && Signals.pause(POLL_NS));
+        return checked == null ? result : checked;
     }
 
     private void print(final Promotion.Result result) {
