@@ -7,7 +7,9 @@ import io.venation.journal.internal.Epoch;
 import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
@@ -21,6 +23,9 @@ final class Handover {
     private long stoppingNs;
     private UUID refused;
     private String refusal = "";
+
+    /** By site: the question of its last refused promotion. A slower connection can still bring that request after its withdrawal. */
+    private final Map<String, Long> refusedQuestions = new HashMap<>();
 
     Handover(final SiteStream stream) {
         this.stream = stream;
@@ -50,7 +55,7 @@ final class Handover {
                 ? null
                 : heard.stream()
                         .filter(peer -> peer.report().request() != null
-                                && !peer.report().request().equals(refused)
+                                && !isRefused(peer)
                                 && peer.isIn(state)
                                 && (state.role().successor() == null
                                         || state.role().successor().equals(peer.name())))
@@ -82,6 +87,13 @@ final class Handover {
         }
     }
 
+    /** An earlier release asks no questions. */
+    private boolean isRefused(final Heard asker) {
+        final long question = asker.report().inquiry().question();
+        return asker.report().request().equals(refused)
+                || (question != 0 && question == refusedQuestions.getOrDefault(asker.name(), 0L));
+    }
+
     private boolean accepts(final Heard asker) {
         final JournalControl control = stream.served.control;
         if (!asker.peer().mayPromote()) {
@@ -101,6 +113,7 @@ final class Handover {
     private void refuse(final Heard asker, final String reason) {
         refused = asker.report().request();
         refusal = reason;
+        refusedQuestions.put(asker.name(), asker.report().inquiry().question());
         stream.log("refused to hand over to " + asker.name() + ", and answered: \"the original " + reason + "\"");
     }
 

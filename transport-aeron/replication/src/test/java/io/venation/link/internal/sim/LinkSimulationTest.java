@@ -97,7 +97,9 @@ final class LinkSimulationTest {
                 9_100_005_281L,
                 9_200_002_877L,
                 610_342_896_708_001_542L,
-                610_342_896_708_005_122L
+                610_342_896_708_005_122L,
+                610_342_896_708_006_773L,
+                610_342_896_708_006_886L
             })
     void shouldKeepGuaranteesInRareRunsWithAllFaults(final long seed) {
         assertNull(run(seed).failure());
