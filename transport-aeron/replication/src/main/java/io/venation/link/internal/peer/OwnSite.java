@@ -91,7 +91,7 @@ public final class OwnSite {
         final SiteFacts facts = established();
         store(
                 facts.with(
-                        facts.provenance().or(facts.provenance().continuedBy(source, control.written(), isSameEpoch))),
+                        facts.provenance().or(facts.provenance().continuedBy(source, receivedEnd(), isSameEpoch))),
                 best.original());
     }
 
@@ -103,10 +103,15 @@ public final class OwnSite {
                 && (reply.isOriginal() || !best.original().epochId().equals(epochId));
         store(
                 facts.with(facts.provenance()
-                        .continuedBy(source.provenance(reply.site(), reply.isOriginal()), control.written(), true)),
+                        .continuedBy(source.provenance(reply.site(), reply.isOriginal()), receivedEnd(), true)),
                 isNews
                         ? new SiteFile.Original(epochId, source.name, source.key(), reply.isOriginal())
                         : best.original());
+    }
+
+    /** A new journal can begin at a later frame. It must not vouch for the chain head that its source has named there. */
+    private long receivedEnd() {
+        return control.written() == control.header().firstSequence() ? 0 : control.written();
     }
 
     /** Returns whether the original of this epoch is known to be another site. A site can change its name or its key. */

@@ -99,7 +99,8 @@ final class LinkSimulationTest {
                 610_342_896_708_001_542L,
                 610_342_896_708_005_122L,
                 610_342_896_708_006_773L,
-                610_342_896_708_006_886L
+                610_342_896_708_006_886L,
+                610_342_896_708_009_010L
             })
     void shouldKeepGuaranteesInRareRunsWithAllFaults(final long seed) {
         assertNull(run(seed).failure());
