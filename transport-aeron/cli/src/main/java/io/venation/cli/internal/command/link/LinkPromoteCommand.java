@@ -28,6 +28,9 @@ import picocli.CommandLine.Parameters;
 public final class LinkPromoteCommand extends StorageCommand {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    /** A running service answers sooner, unless it still receives frames. */
+    private static final long NOTE_NS = TimeUnit.SECONDS.toNanos(20);
+
     @Parameters(
             index = "0",
             paramLabel = "DIR",
@@ -55,8 +58,15 @@ public final class LinkPromoteCommand extends StorageCommand {
         }
         Signals.defer();
         try (Promotion promotion = new Promotion(directory, isForced, kernels(), SystemEpochClock.INSTANCE)) {
+            long noteNs = System.nanoTime();
             Promotion.Result result = promotion.poll();
             for (; result == null; result = promotion.poll()) {
+                if (System.nanoTime() - noteNs >= NOTE_NS) {
+                    noteNs = System.nanoTime();
+                    console()
+                            .error("waiting for `venation link run` at this site. Unless it is catching up, check that"
+                                    + " process and its disk: venation link status " + directory);
+                }
                 if (!Signals.pause(POLL_NS)) {
                     throw new CommandFailure(
                             directory + ": interrupted. The original can have handed over, so run the command again");
