@@ -664,6 +664,10 @@ public final class JournalRepair implements AutoCloseable {
             if (header != null) {
                 return new ChainPosition(end, header.chainHead());
             }
+            // Damaged receipts prove nothing, and their repair needs this segment first, for the lost header.
+            if (isTrusted && nextDamaged(end) != JournalControl.NOT_DAMAGED) {
+                return null;
+            }
         }
     }
 

@@ -90,8 +90,7 @@ public final class OwnSite {
     public void expect(final Provenance source, final boolean isSameEpoch) throws IOException {
         final SiteFacts facts = established();
         store(
-                facts.with(
-                        facts.provenance().or(facts.provenance().continuedBy(source, receivedEnd(), isSameEpoch))),
+                facts.with(facts.provenance().or(facts.provenance().continuedBy(source, receivedEnd(), isSameEpoch))),
                 best.original());
     }
 

@@ -100,7 +100,8 @@ final class LinkSimulationTest {
                 610_342_896_708_005_122L,
                 610_342_896_708_006_773L,
                 610_342_896_708_006_886L,
-                610_342_896_708_009_010L
+                610_342_896_708_009_010L,
+                610_342_896_708_009_564L
             })
     void shouldKeepGuaranteesInRareRunsWithAllFaults(final long seed) {
         assertNull(run(seed).failure());
