@@ -55,7 +55,7 @@ public enum Alert {
                     case OVERTAKEN ->
                         " has deleted the next frames of this site. To continue without them, start the link here with --restart";
                     case GAP_WAITS ->
-                        " has deleted the next frames of this site, and another peer can still have them. Connect that peer. If it is lost, start the link here without it as a --peer";
+                        " has deleted the next frames of this site, and another peer can still have them. Connect that peer. If it is lost or in a drill, start the link here without it as a --peer";
                     case DUPLICATE ->
                         " runs twice: two processes have its name, its key or the id of its directory, and only the first one counts. Stop one, or give it its own --name or key and a new directory";
                     case BEGAN_LATE ->

@@ -102,9 +102,10 @@ final class SiteAudit {
                 final Holdings other = peer.holdings;
                 if (!peer.equals(host)
                         && other.reign != null
-                        && other.reign.equals(host.holdings.reign)
-                        && other.state.role().fence() == null
-                        && (!peer.isDrilled || other.reign.parent == null)
+                        && (other.reign.equals(host.holdings.reign)
+                                ? other.state.role().fence() == null && (!peer.isDrilled || other.reign.parent == null)
+                                : host.holdings.reign.equals(other.reign.parent)
+                                        && sequence < other.state.epoch().sequence())
                         && !other.isDamaged
                         && !other.isTwin()
                         && !hasTwinMessage(peer)

@@ -204,7 +204,9 @@ final class Canvass {
                             || !stream.hasAnswered(link.sink().reports()))) {
                 warnings.add(
                         link.peer()
-                                + " has answered, but not at its address. If a clone has answered, the data of that site is given up");
+                                + " has answered, but not at its address. Either this site lacks the permission read:"
+                                + PrintableText.of(stream.name)
+                                + " there, or a clone has answered. Data that exists only there is given up");
             }
         }
         for (final Peer peer : stream.served.peers.list()) {

@@ -139,7 +139,7 @@ final class Following {
             if (!lacksNext(link)
                     && choice.mayHaveFramesBefore(link, refusals.get(best).keptFrom())) {
                 final String reason = "--restart waits, because " + link.name() + " can still have frames that "
-                        + best.name() + " has deleted. If that site is lost, start the link without it as a --peer";
+                        + best.name() + " has deleted. If that site is lost or in a drill, start the link without it as a --peer";
                 stream.logOnce(reason);
                 final PeerStatus source = stream.served.peers.named(best.peer()).entry();
                 if (source.alert() == Alert.OVERTAKEN) { // its advice is --restart

@@ -111,7 +111,8 @@ final class SourceChoice {
                 || (state.role().fence() != null
                         && relation != Lineage.Relation.CONFLICT
                         && peerOf(link).vouchesForEpoch(peer.site()));
-        return (isCandidate(link) || willFollow)
+        // A site in a drill is no source, but the operator must decide on its frames from before the drill.
+        return (isCandidate(link) || willFollow || relation == Lineage.Relation.NEWER)
                 && peer.first() < sequence
                 && (isCandidate(link) ? peer.durable() : end) > stream.served.control.durable();
     }
