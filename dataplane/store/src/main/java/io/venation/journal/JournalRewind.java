@@ -143,9 +143,15 @@ final class JournalRewind {
                                 || reader.hasSegment(control.header().segmentOf(sequence)));
                 sequence--) {
             if (reader.readIntact(sequence) && MessageLayout.isValid(frame)) {
-                return new TailStart(
-                        sequence - MessageLayout.earlierFrames(frame),
-                        sequence == fork ? MessageLayout.firstNumber(frame) : MessageLayout.nextNumber(frame));
+                final long start = sequence - MessageLayout.earlierFrames(frame);
+                final long number =
+                        sequence == fork ? MessageLayout.firstNumber(frame) : MessageLayout.nextNumber(frame);
+                // The marker of a gap skips numbers, but the next writer continues after the frame before it.
+                final boolean hasPrevious = sequence == fork
+                        && fork > control.first()
+                        && reader.readIntact(fork - 1)
+                        && MessageLayout.isValid(frame);
+                return new TailStart(start, hasPrevious ? Math.min(number, MessageLayout.nextNumber(frame)) : number);
             }
         }
         return new TailStart(fork, 0);
