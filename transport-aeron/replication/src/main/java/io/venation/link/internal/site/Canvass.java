@@ -202,11 +202,10 @@ final class Canvass {
             if (!silent.contains(link.peer())
                     && (link.sink().reports() == null
                             || !stream.hasAnswered(link.sink().reports()))) {
-                warnings.add(
-                        link.peer()
-                                + " has answered, but not at its address. Either this site lacks the permission read:"
-                                + PrintableText.of(stream.name)
-                                + " there, or a clone has answered. Data that exists only there is given up");
+                warnings.add(link.peer()
+                        + " has answered, but not at its address. Either this site lacks the permission read:"
+                        + PrintableText.of(stream.name)
+                        + " there, or a clone has answered. Data that exists only there is given up");
             }
         }
         for (final Peer peer : stream.served.peers.list()) {

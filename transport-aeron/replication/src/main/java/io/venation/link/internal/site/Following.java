@@ -138,8 +138,9 @@ final class Following {
         for (final Site.Link link : links) {
             if (!lacksNext(link)
                     && choice.mayHaveFramesBefore(link, refusals.get(best).keptFrom())) {
-                final String reason = "--restart waits, because " + link.name() + " can still have frames that "
-                        + best.name() + " has deleted. If that site is lost or in a drill, start the link without it as a --peer";
+                final String reason =
+                        "--restart waits, because " + link.name() + " can still have frames that " + best.name()
+                                + " has deleted. If that site is lost or in a drill, start the link without it as a --peer";
                 stream.logOnce(reason);
                 final PeerStatus source = stream.served.peers.named(best.peer()).entry();
                 if (source.alert() == Alert.OVERTAKEN) { // its advice is --restart

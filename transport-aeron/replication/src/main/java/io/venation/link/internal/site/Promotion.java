@@ -217,7 +217,7 @@ public final class Promotion implements AutoCloseable {
         try (FrameJournal journal = FrameJournal.open(directory, kernels, clock, true)) {
             lead(
                     journal,
-                    journal.nextEpoch(null, Epoch.Cause.TAKE_OVER),
+                    journal.nextEpoch(UUID.randomUUID(), Epoch.Cause.TAKE_OVER),
                     missing(directory, control, kernels),
                     List.of(
                             "no other site was asked, because no `venation link run` serves this directory. Data that only its peers have is given up"));

@@ -103,12 +103,15 @@ final class SourceChoice {
         if (!stream.hasAnswered(link.sink().reports())) {
             return true;
         }
-        final long end = Math.min(peer.durable(), state.lineage.fork(peer.lineage(), Epoch::sequence));
+        final Epoch fence = state.role().fence();
+        final long end = Math.min(
+                Math.min(peer.durable(), state.lineage.fork(peer.lineage(), Epoch::sequence)),
+                fence == null || peer.lineage().contains(fence.id()) ? Long.MAX_VALUE : fence.sequence());
         // During a change of the epoch, a peer is no source until both sites have entered the new one.
         final Lineage.Relation relation = state.lineage.relationOf(peer.lineage());
         final boolean willFollow = relation == Lineage.Relation.OLDER
                 || peer.isFenced()
-                || (state.role().fence() != null
+                || (fence != null
                         && relation != Lineage.Relation.CONFLICT
                         && peerOf(link).vouchesForEpoch(peer.site()));
         // A site in a drill is no source, but the operator must decide on its frames from before the drill.

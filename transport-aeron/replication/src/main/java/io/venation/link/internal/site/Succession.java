@@ -282,7 +282,8 @@ final class Succession {
         }
         try (FrameJournal journal = stream.openJournal()) {
             final String missing = canvass.missing();
-            Promotion.lead(journal, journal.nextEpoch(null, Epoch.Cause.TAKE_OVER), missing, canvass.warnings());
+            Promotion.lead(
+                    journal, journal.nextEpoch(UUID.randomUUID(), Epoch.Cause.TAKE_OVER), missing, canvass.warnings());
             stream.log("took the stream over by force, because " + obstacle.reason()
                     + (missing.isEmpty() ? "" : ". Given up: " + missing));
             return null;
