@@ -8,6 +8,7 @@ import io.venation.journal.internal.Watermark;
 import io.venation.link.internal.read.MessageSearch;
 import java.lang.classfile.CodeBuilder;
 import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
 import java.util.EnumSet;
 import java.util.Set;
@@ -212,6 +213,18 @@ final class LinkSimulationTest {
                         method,
                         code -> code.loadConstant(result ? 1 : 0).ireturn())
                 .assertFound(seed, failure);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFindPromotionThatHidesASilentSite() throws ReflectiveOperationException {
+        final ClassDesc list = ConstantDescs.CD_List;
+        new PlantedBug(
+                        "io.venation.link.internal.site.Canvass",
+                        "warnings(",
+                        code -> code.invokestatic(list, "of", MethodTypeDesc.of(list), true)
+                                .areturn())
+                .assertFound(101, "does not name that site");
     }
 
     @Test
