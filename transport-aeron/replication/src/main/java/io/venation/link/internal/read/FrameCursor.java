@@ -106,7 +106,7 @@ public final class FrameCursor implements AutoCloseable {
         if (count == JournalReader.NOT_KEPT && next >= control.first()) {
             onMissing();
         }
-        if (count == 0 && control.hiddenFrom() != JournalControl.NOT_DAMAGED && next >= control.hiddenFrom()) {
+        if (count == 0 && control.hiddenFrom() != JournalControl.NOT_DAMAGED) {
             throw new StoreException(
                     directory,
                     "its control file does not show the frames from " + next
