@@ -163,6 +163,11 @@ final class Operator {
                     .orElse(null);
             if (latest != null) {
                 promote(latest, true);
+            } else if (world.roles.isRolledBack()
+                    && world.hosts.stream().allMatch(host -> host.holdings.reign == null)) {
+                world.trace("no site has the stream, so " + original + " creates it again");
+                original.creates = true;
+                original.stop(ServiceProgram.class);
             } else if (world.roles.isRolledBack()) {
                 world.trace("only read-only sites still have the stream, so they get the permission");
                 world.hosts.forEach(host -> host.isDrilled = false);
