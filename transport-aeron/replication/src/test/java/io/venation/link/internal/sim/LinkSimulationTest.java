@@ -231,6 +231,26 @@ final class LinkSimulationTest {
 
     @Test
     @Tag("slow")
+    void shouldFindPromotionThatHidesAKnownLoss() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.link.internal.site.Losses",
+                        "describe(",
+                        code -> code.loadConstant("").areturn())
+                .assertFound(1_836, "reports no loss", LinkFault.RETENTION, LinkFault.OUTAGES, LinkFault.FAILOVER);
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldFindOriginalThatTakesFramesOfAReadOnlySite() throws ReflectiveOperationException {
+        new PlantedBug(
+                        "io.venation.link.internal.wire.Provenance",
+                        "endFor(",
+                        code -> code.loadConstant(Long.MAX_VALUE).lreturn())
+                .assertFound(1_428, "a read-only site has added", LinkFault.PERMISSIONS);
+    }
+
+    @Test
+    @Tag("slow")
     void shouldFindRefusalThatHidesTheSwitchover() throws ReflectiveOperationException {
         new PlantedBug(
                         "io.venation.link.internal.site.Succession",

@@ -10,9 +10,12 @@ import java.lang.classfile.ClassFile;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.MethodModel;
 import java.lang.reflect.Constructor;
+import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Loads the link again with another body for one method, so that the production code needs no switch for a bug. */
 final class PlantedBug extends ClassLoader {
@@ -39,14 +42,29 @@ final class PlantedBug extends ClassLoader {
         this.body = body;
     }
 
-    /** Each change of the link can change its runs. So this method searches from the last known seed on, and prints a new one. */
-    void assertFound(final long knownSeed, final String failure) throws ReflectiveOperationException {
+    private static boolean hasAll(final long seed, final LinkFault... kinds) {
+        try (World world = new World(seed, Set.of(LinkFault.values()), null)) {
+            return Stream.of(kinds).allMatch(world::has);
+        }
+    }
+
+    /**
+     * Each change of the link can change its runs. So this method searches from the last known seed on, and prints a new one. It skips the
+     * seeds that lack a needed kind of fault.
+     */
+    void assertFound(final long knownSeed, final String failure, final LinkFault... needed)
+            throws ReflectiveOperationException {
         final Constructor<?> constructor = loadClass(Runs.class.getName()).getDeclaredConstructor();
         constructor.setAccessible(true);
         final LongFunction<?> runs = (LongFunction<?>) constructor.newInstance();
         loadClass(className);
         assertTrue(isPlanted, className + " has no method " + method);
-        for (long seed = knownSeed; seed < knownSeed + SEED_COUNT; seed++) {
+        final PrimitiveIterator.OfLong seeds = LongStream.iterate(knownSeed, seed -> seed + 1)
+                .filter(seed -> hasAll(seed, needed))
+                .limit(SEED_COUNT)
+                .iterator();
+        while (seeds.hasNext()) {
+            final long seed = seeds.nextLong();
             if (runs.apply(seed) instanceof final String found && found.contains(failure)) {
                 assertNull(new Runs().apply(seed), "without the bug");
                 if (seed != knownSeed) {
