@@ -83,13 +83,14 @@ public final class DriverIdleStrategy implements IdleStrategy {
 
     @Override
     public void idle(final int workCount) {
-        if (workCount <= 0) {
+        final long received = total(SystemCounterDescriptor.BYTES_RECEIVED);
+        // An endpoint processes the datagrams of a network path itself, so Aeron reports no work for them.
+        if (workCount <= 0 && (received == receivedBytes || !load.isLight())) {
             idle();
             return;
         }
         reset();
         final long sent = total(SystemCounterDescriptor.BYTES_SENT);
-        final long received = total(SystemCounterDescriptor.BYTES_RECEIVED);
         if (received != receivedBytes || sent == sentBytes) { // a turn that has only sent gives the agents no work
             load.wakeAgents();
         }

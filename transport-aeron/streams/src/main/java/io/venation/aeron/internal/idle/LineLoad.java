@@ -110,6 +110,10 @@ public final class LineLoad {
         }
     }
 
+    boolean isLight() {
+        return isLight;
+    }
+
     /** Returns whether the driver can sleep until a datagram arrives or an agent wakes it. */
     boolean isSignalled() {
         return isLight && !isChanging;
