@@ -101,11 +101,11 @@ final class SessionExamples implements AutoCloseable {
         }
     }
 
-    /** Clears the ids of the process and of the directory. The second begins the last field, which has 48 bytes. */
+    /** Clears the ids of the process and of the directory. The second begins the last field, which has 41 bytes. */
     private static byte[] withoutRandomIds(final byte[] request) {
         final UnsafeBuffer buffer = new UnsafeBuffer(request);
         buffer.putLong(MessageHeaderDecoder.ENCODED_LENGTH + FollowRequestDecoder.processEncodingOffset(), 0);
-        buffer.setMemory(request.length - 48, 2 * Long.BYTES, (byte) 0);
+        buffer.setMemory(request.length - 41, 2 * Long.BYTES, (byte) 0);
         return request;
     }
 
