@@ -6,6 +6,7 @@
 #include <netinet/in.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 
 #include "futex.h"
 #include "xor.h"
@@ -25,10 +26,28 @@ JNIEXPORT jboolean JNICALL ENTRY(Futex_awaitWord)(JNIEnv *environment, jclass ty
     return futex_await(&(struct futex_word){.expected = (uint32_t)expected, .address = (uint64_t)address}, 1, timeout_ns);
 }
 
+JNIEXPORT jboolean JNICALL ENTRY(Futex_awaitPair)(
+    JNIEnv *environment, jclass type, jlong address, jint expected, jlong other_address, jint other_expected, jlong timeout_ns)
+{
+    UNUSED;
+    struct futex_word words[] = {
+        {.expected = (uint32_t)expected, .address = (uint64_t)address},
+        {.expected = (uint32_t)other_expected, .address = (uint64_t)other_address},
+    };
+    return futex_await(words, 2, timeout_ns);
+}
+
 JNIEXPORT void JNICALL ENTRY(Futex_wakeWord)(JNIEnv *environment, jclass type, jlong address)
 {
     UNUSED;
     futex_wake((uint64_t)address);
+}
+
+JNIEXPORT jlong JNICALL ENTRY(Descriptors_inode)(JNIEnv *environment, jclass type, jlong path)
+{
+    UNUSED;
+    struct stat status;
+    return stat((const char *)(uintptr_t)path, &status) == 0 ? (jlong)status.st_ino : 0;
 }
 
 JNIEXPORT void JNICALL ENTRY(Xor_into)(JNIEnv *environment, jclass type, jlong target, jlong source, jint length)

@@ -75,6 +75,7 @@
     <field name="sourceWatermark" id="33" type="uint64" description="high watermark that the source has announced in the upper 48 bits, and a check of it and the epoch"/>
     <field name="wantsWatermark" id="34" type="uint64" description="not 0 if a sink asks its source for each change of the high watermark"/>
         <field name="siteChanges" id="35" type="uint64" description="changes with the files site-0 and site-1"/>
+        <field name="confirmations" id="36" type="uint64" description="changes with the position of any peer"/>
   </sbe:message>
   <sbe:message name="PeerEntry" id="3" blockLength="512" description="state of the stream at another site, from the third page of the control file">
     <field name="name" id="1" type="PeerName"/>

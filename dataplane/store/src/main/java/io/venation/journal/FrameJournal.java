@@ -36,6 +36,7 @@ import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.SystemNanoClock;
 
 /**
  * Writes a stream of sealed frames to files. A journal has one writer at a time.
@@ -654,8 +655,9 @@ public final class FrameJournal implements AutoCloseable {
         chain.append(address + SealedFrameLayout.RECEIPT_OFFSET, stride, length);
         chain.head(head, 0);
         final long nowMs = clock.time();
+        final long nowNs = SystemNanoClock.INSTANCE.nanoTime();
         for (int i = 0; i < length; i++) {
-            control.hints.timeMs(next + i, nowMs);
+            control.hints.time(next + i, nowMs, nowNs);
         }
         control.written(next + length, head);
         return length;
@@ -679,6 +681,14 @@ public final class FrameJournal implements AutoCloseable {
      */
     public long force() throws IOException {
         return segments.force();
+    }
+
+    /**
+     * Fills a short stretch after the last frame with zeroes, if the last forces were small. The next ones then need not commit the length
+     * of the file. Call this after a force, when no frame waits for the calling thread any more. Any thread.
+     */
+    public void prepareSpace() {
+        segments.prepareSpace();
     }
 
     /**
@@ -816,6 +826,7 @@ public final class FrameJournal implements AutoCloseable {
         try {
             if (stopAppends() && !needsRecovery) {
                 force();
+                segments.trim();
                 control.keeper.restore(content);
                 checkpoint();
             }

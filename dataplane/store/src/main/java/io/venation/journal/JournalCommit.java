@@ -23,6 +23,7 @@ public final class JournalCommit implements Agent {
     private final Retention retention;
     private final NanoClock clock;
     private volatile Consumer<String> log = Retention::warn;
+    private volatile Runnable onDurable = () -> {};
     private long retainedNs;
     private long checkedNs;
     private long failedNs;
@@ -71,8 +72,7 @@ public final class JournalCommit implements Agent {
                 journal.force();
                 return stop(obstacle);
             }
-            final long frameCount =
-                    nowNs - retainedNs >= RETENTION_INTERVAL_NS ? forceAndRetain(nowNs) : journal.force();
+            final long frameCount = nowNs - retainedNs >= RETENTION_INTERVAL_NS ? forceAndRetain(nowNs) : force();
             if (nowNs - checkedNs >= CHECK_NS) {
                 journal.check();
                 checkedNs = nowNs;
@@ -88,6 +88,23 @@ public final class JournalCommit implements Agent {
             failedNs = nowNs;
             return 0;
         }
+    }
+
+    private long force() throws IOException {
+        final long durable = journal.control().durable();
+        try {
+            return journal.force();
+        } finally {
+            if (journal.control().durable() != durable) { // also if a later segment has failed
+                onDurable.run();
+                journal.prepareSpace();
+            }
+        }
+    }
+
+    /** Sets an action that the agent runs as soon as new frames are durable, before it maintains the journal. */
+    public void onDurable(final Runnable action) {
+        onDurable = action;
     }
 
     private int stop(final StoreException reason) {
@@ -112,7 +129,7 @@ public final class JournalCommit implements Agent {
         journal.control().requireInPlace(); // otherwise this fails again, and no frame becomes durable
         retainedNs = nowNs;
         try {
-            final long frameCount = journal.force();
+            final long frameCount = force();
             journal.checkpoint();
             return frameCount;
         } finally {

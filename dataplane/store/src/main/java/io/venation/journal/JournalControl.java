@@ -4,9 +4,11 @@ import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
 import io.venation.journal.internal.ChainPosition;
 import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.JournalLock;
 import io.venation.journal.internal.JournalView;
 import io.venation.journal.internal.Refusals;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Timing;
 import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.journal.internal.control.ControlPosition;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.SystemNanoClock;
 
 /**
  * Shows the positions of a journal to other processes, in the mapped file {@code control}.
@@ -80,22 +83,45 @@ public final class JournalControl implements JournalView, AutoCloseable {
      * @throws IOException if the directory contains no journal, or the file is damaged.
      */
     public static JournalControl open(final Path directory) throws IOException {
+        final boolean isComplete = recover(directory);
+        final JournalControl control = openAsItIs(directory);
+        control.hiddenFrom = isComplete ? NOT_DAMAGED : control.readable();
+        return control;
+    }
+
+    /** Returns false if the control file still hides frames. */
+    private static boolean recover(final Path directory) throws IOException {
         final FrameKernels kernels = Kernels.select();
-        boolean isComplete;
         try {
-            isComplete = FrameJournal.recover(directory, kernels, SystemEpochClock.INSTANCE);
+            return FrameJournal.recover(directory, kernels, SystemEpochClock.INSTANCE);
         } catch (final IOException e) { // the intact frames stay readable, and a check of the journal reports the cause
             try (JournalControl left = openOrNull(directory)) {
                 if (left == null) {
                     throw e;
                 }
-                isComplete = left.durable() == left.written()
+                return left.durable() == left.written()
                         && !new TailRecovery(directory, left, kernels, StoreFiles.PLAIN).hidesFrames();
             }
         }
-        final JournalControl control = openAsItIs(directory);
-        control.hiddenFrom = isComplete ? NOT_DAMAGED : control.readable();
-        return control;
+    }
+
+    /**
+     * Recovers the journal if this file hides frames of a writer that has ended. That happens if the file was replaced under the writer.
+     * A reader at the end of the journal calls this method about once a second.
+     *
+     * @param directory of the journal.
+     * @return whether there were such frames. They are readable now, unless {@link #hiddenFrom()} names them.
+     * @throws IOException if the directory was deleted or replaced, or the disk fails.
+     */
+    public boolean recoverHidden(final Path directory) throws IOException {
+        requireInPlace();
+        if (JournalLock.hasWriter(directory)
+                || !new TailRecovery(directory, this, Kernels.select(), StoreFiles.PLAIN).hidesFrames()) {
+            return false;
+        }
+        final long readable = readable();
+        hiddenFrom = recover(directory) ? NOT_DAMAGED : readable();
+        return readable() != readable || hiddenFrom != NOT_DAMAGED;
     }
 
     /** Returns the first frame that the file hides, if it could not be repaired. Otherwise returns {@link #NOT_DAMAGED}. */
@@ -165,6 +191,24 @@ public final class JournalControl implements JournalView, AutoCloseable {
     @Override
     public void add(final Gauge gauge, final long count) {
         hints.add(gauge.offset, count);
+    }
+
+    /** Adds the ages of some frames to the histogram of the commits, for the link's own classes. Allocates nothing. */
+    public void timeCommits(final long from, final long end, final long nowMs) {
+        final long nowNs = SystemNanoClock.INSTANCE.nanoTime();
+        for (long sequence = Math.max(from, written() - ControlMap.TIME_COUNT); sequence < end; sequence++) {
+            hints.add(Timing.COMMIT, hints.ageUs(sequence, nowMs, nowNs));
+        }
+    }
+
+    /** Returns how many times of a histogram are in the same bucket as one in µs, for the link's own classes. */
+    public long count(final Timing timing, final long us) {
+        return Math.max(0, hints.get(timing.countOffset(us)));
+    }
+
+    /** Returns the sum of all its times, in µs. */
+    public long sumUs(final Timing timing) {
+        return Math.max(0, hints.get(timing.sumOffset()));
     }
 
     /**
@@ -431,12 +475,13 @@ public final class JournalControl implements JournalView, AutoCloseable {
      *
      * @param count     as for {@link #replicated}.
      * @param sequence  the method returns at once if this frame is durable at so many sites.
-     * @param timeoutNs longest sleep. With several sites, it can miss a change at its very start. A source of release 0.1.0 ends no sleep.
+     * @param timeoutNs longest sleep. Before Linux 5.16, it can miss the change of a second site at its very start. A source of release 0.1.0 ends no sleep.
      */
     public void awaitReplicated(final int count, final long sequence, final long timeoutNs) {
         final long word = hints.get(PeerTable.SITES_WORD_OFFSET);
+        final long changes = get(Gauge.CONFIRMATIONS);
         if (replicated(count) <= sequence) {
-            ControlMap.await(hints.memory.address() + PeerTable.SITES_WORD_OFFSET, word, timeoutNs);
+            hints.await(PeerTable.SITES_WORD_OFFSET, word, Gauge.CONFIRMATIONS.offset, changes, timeoutNs);
         }
     }
 

@@ -3,6 +3,7 @@ package io.venation.journal;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.hashing.Kernels;
+import io.venation.journal.internal.Timing;
 import io.venation.message.internal.MessageLayout;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.store.StoreException;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.SystemNanoClock;
 
 /**
  * Keeps the segments of a writer open until their frames are durable, and forces them in order.
@@ -54,6 +56,11 @@ final class OpenSegments implements AutoCloseable {
     /** An open segment that has lost its name or its end, or null. Only the next writer can continue then. */
     private volatile Segment displaced;
 
+    // guarded by the lock
+    private final ZeroedSpace space = new ZeroedSpace();
+    /** Bytes of the payloads in {@link #published} at its last force. */
+    private long forcedBytes;
+
     private record Pending(Segment segment, SegmentHeader header) {}
 
     OpenSegments(final Path directory, final JournalControl control, final StoreFiles files) {
@@ -72,6 +79,7 @@ final class OpenSegments implements AutoCloseable {
         lock.lock();
         try {
             published = segment;
+            forcedBytes = 0;
             last = segment;
         } finally {
             lock.unlock();
@@ -177,26 +185,34 @@ final class OpenSegments implements AutoCloseable {
             if (hasFailed && displaced == null) {
                 rewrite(segment, from, end);
             }
+            final long bytes = segment.payloadBytes();
+            space.onForce(end - from, bytes - (segment == published ? forcedBytes : 0));
+            if (end == segment.limit) {
+                trim(segment);
+            }
+            final long startNs = SystemNanoClock.INSTANCE.nanoTime();
             segment.force(files);
-            requireInPlace(segment);
+            control.hints.add(Timing.FSYNC, (SystemNanoClock.INSTANCE.nanoTime() - startNs) / 1_000);
+            requireInPlace(segment, from - 1, end);
             if (segment != published) {
                 control.requireInPlace(); // otherwise the next line could replace a segment of another journal
                 segment.publish(directory, files);
                 CloseHelper.quietClose(published);
                 published = pending.removeFirst().segment;
             }
+            forcedBytes = bytes;
             isDurable = true;
         } finally {
             hasFailed = !isDurable;
         }
     }
 
-    private void requireInPlace(final Segment segment) throws IOException {
+    private void requireInPlace(final Segment segment, final long from, final long end) throws IOException {
         if (displaced != null) {
             throw displaced.displacement(); // a new one, because no exception can suppress itself
         }
         try {
-            segment.requireInPlace(segment.appendedLength());
+            segment.requireInPlace(from, end);
         } catch (final StoreException e) {
             displaced = segment;
             throw e;
@@ -208,11 +224,59 @@ final class OpenSegments implements AutoCloseable {
         if (lock.tryLock()) {
             try {
                 if (published != null) {
-                    requireInPlace(published);
+                    requireInPlace(published, control.durable() - 1, control.durable());
                 }
             } finally {
                 lock.unlock();
             }
+        }
+    }
+
+    /** Writes and forces zeroes after the last frame, if the next forces would gain from them. A failure only loses that gain. */
+    void prepareSpace() {
+        if (!lock.tryLock()) {
+            return;
+        }
+        try {
+            if (published != null && !hasFailed && isOwn() && published.zeroAhead(space)) {
+                forceZeroes();
+            }
+        } catch (final IOException _) {
+            space.onFailure();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void forceZeroes() throws IOException {
+        try {
+            published.force(files);
+        } catch (final IOException e) {
+            hasFailed = true; // the error can be that of new frames, and the system reports it only once
+            throw e;
+        }
+    }
+
+    /** Returns false if another writer can have continued the files. */
+    private boolean isOwn() {
+        return displaced == null && !control.keeper.isOvertaken();
+    }
+
+    private void trim(final Segment segment) throws IOException {
+        if (isOwn()) {
+            segment.trim();
+        }
+    }
+
+    /** Removes the zeroes after the last frame. No thread may append meanwhile. */
+    void trim() throws IOException {
+        lock.lock();
+        try {
+            if (published != null) {
+                trim(published);
+            }
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -238,6 +302,7 @@ final class OpenSegments implements AutoCloseable {
     /** Forces all frames, and closes all segments. No thread may append meanwhile. */
     void finish() throws IOException {
         force();
+        trim();
         final boolean hasEmpty = !pending.isEmpty(); // a full disk has refused its first frame
         close();
         if (hasEmpty) {

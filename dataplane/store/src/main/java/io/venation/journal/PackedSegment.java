@@ -8,13 +8,18 @@ import io.venation.receipt.ReceiptIds;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
 import io.venation.store.StoreFiles;
+import io.venation.store.internal.SystemError;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /**
  * Implements format 2: a table with a {@link FrameEntry} for each frame, and then the payloads. Each entry locates its own payload,
  * so damage to one frame hides no other. The unused part of the table is a hole in the file.
+ *
+ * <p>While it is the last segment, the table and the payloads can continue with {@linkplain ZeroedSpace zeroes}. The monitor of this object
+ * keeps them away from the appends.
  */
 final class PackedSegment extends Segment {
     private static final long UNKNOWN = -1;
@@ -23,6 +28,14 @@ final class PackedSegment extends Segment {
     private final long payloadsOffset;
     /** Offset of the next payload. */
     private volatile long appendOffset;
+    /** Sequence of the next frame. */
+    private volatile long appendSequence;
+    /** Offset after the zeroes that follow the payloads, or 0. */
+    private volatile long zeroedOffset;
+    /** The same in the table. */
+    private long zeroedTableOffset;
+    /** Sequence of the first frame that this object has appended. */
+    private volatile long firstAppended = Long.MAX_VALUE;
 
     PackedSegment(final Path path, final FileChannel channel, final long first, final SegmentHeader stream) {
         super(path, channel, first, stream);
@@ -37,8 +50,100 @@ final class PackedSegment extends Segment {
 
     @Override
     long appendedLength() {
-        final long offset = appendOffset;
+        final long offset = Math.max(appendOffset, zeroedOffset);
         return offset == payloadsOffset ? SegmentHeader.PAGE_LENGTH : offset;
+    }
+
+    @Override
+    long payloadBytes() {
+        return appendOffset - payloadsOffset;
+    }
+
+    @Override
+    boolean zeroAhead(final ZeroedSpace space) throws IOException {
+        final long next = appendSequence;
+        final long offset = appendOffset;
+        if (offset == payloadsOffset
+                || next <= first
+                || next == limit
+                || !space.isDue((zeroedTableOffset - entryOffset(next)) / FrameEntry.LENGTH, zeroedOffset - offset)) {
+            return false;
+        }
+        final long frameCount = Math.min(space.frameCount(), limit - next);
+        final long end = pageEnd(offset + space.payloadBytes(frameCount));
+        final long tableEnd = Math.min(pageEnd(entryOffset(next + frameCount)), payloadsOffset);
+        if (end <= zeroedOffset && tableEnd <= zeroedTableOffset) {
+            return false;
+        }
+        try (Scratch scratch = Scratch.borrow()) {
+            OffHeap.zero(scratch.dataAddress, SegmentHeader.PAGE_LENGTH);
+            boolean hasWritten = true;
+            while (hasWritten) {
+                hasWritten = zeroNextPage(scratch.data, end, tableEnd);
+            }
+        }
+        return true;
+    }
+
+    private static long pageEnd(final long offset) {
+        return Math.ceilDiv(offset, SegmentHeader.PAGE_LENGTH) * SegmentHeader.PAGE_LENGTH;
+    }
+
+    /** Writes single pages, so that an append waits for only one, and the system forces each page on its own later. */
+    private synchronized boolean zeroNextPage(final ByteBuffer zeroes, final long end, final long tableEnd)
+            throws IOException {
+        final long offset = Math.max(zeroedOffset, appendOffset);
+        final long tableOffset = Math.max(zeroedTableOffset, entryOffset(appendSequence));
+        try {
+            if (offset < end) {
+                zeroedOffset = zero(zeroes, offset, end);
+            } else if (tableOffset < tableEnd) {
+                zeroedTableOffset = zero(zeroes, tableOffset, tableEnd);
+            }
+        } catch (final IOException e) {
+            cutZeroes(); // other files may need the space
+            throw e;
+        }
+        return offset < end || tableOffset < tableEnd;
+    }
+
+    private long zero(final ByteBuffer zeroes, final long offset, final long end) throws IOException {
+        final long next = Math.min(end, pageEnd(offset + 1));
+        StoreFiles.write(channel, zeroes.clear().limit((int) (next - offset)), offset);
+        return next;
+    }
+
+    @Override
+    synchronized boolean trim() throws IOException {
+        if (zeroedOffset <= appendOffset
+                || channel.size() != zeroedOffset) { // the rest would belong to another process
+            return false;
+        }
+        cutZeroes();
+        return true;
+    }
+
+    private void cutZeroes() throws IOException {
+        zeroedOffset = 0;
+        channel.truncate(appendOffset);
+    }
+
+    @Override
+    boolean hasEntries(final long from, final long end) throws IOException {
+        try (Scratch scratch = Scratch.borrow()) {
+            for (long next = Math.max(from, firstAppended); next < end; next += ReceiptIds.MAX_COUNT) {
+                final int count = (int) Math.min(ReceiptIds.MAX_COUNT, end - next);
+                if (readEntries(scratch, next, count) < count) {
+                    return false;
+                }
+                for (int i = 0; i < count; i++) {
+                    if (scratch.entry(next, i).isBlank()) {
+                        return false;
+                    }
+                }
+            }
+        }
+        return true;
     }
 
     /** Reads adjacent entries. Returns how many of them the file contains. */
@@ -182,17 +287,24 @@ final class PackedSegment extends Segment {
     }
 
     @Override
-    void append(final long sequence, final long address, final long stride, final int count) throws IOException {
+    synchronized void append(final long sequence, final long address, final long stride, final int count)
+            throws IOException {
         try {
             final long offset = appendOffset;
             appendOffset = offset + write(sequence, address, stride, count, offset);
+            appendSequence = sequence + count;
+            firstAppended = Math.min(firstAppended, sequence);
         } catch (final IOException e) {
             try {
                 eraseEntries(sequence, sequence + count); // a recovery must not find frames that were refused
             } catch (final IOException again) {
                 e.addSuppressed(again);
+                throw e;
             }
-            throw e;
+            if (!SystemError.isDiskFull(e) || !trim()) {
+                throw e;
+            }
+            append(sequence, address, stride, count); // the table can need the space of the zeroes
         }
     }
 

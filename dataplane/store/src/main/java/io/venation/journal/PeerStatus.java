@@ -3,6 +3,7 @@ package io.venation.journal;
 import io.venation.codec.journal.PeerEntryEncoder;
 import io.venation.frame.PrintableText;
 import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.JournalView;
 import io.venation.nativehash.internal.Futex;
 import java.lang.foreign.MemorySegment;
@@ -317,6 +318,7 @@ public final class PeerStatus {
                     PeerEntryEncoder.isSourceEncodingOffset(),
                     sequence == 0 ? 0 : get(PeerEntryEncoder.isSourceEncodingOffset()));
         }
+        control.add(Gauge.CONFIRMATIONS, 1);
         Futex.wake(sitesWord);
     }
 

@@ -69,9 +69,9 @@ final class PeerTable {
             if (candidate <= replicated) {
                 continue;
             }
-            int reached = 0;
-            for (int j = 0; j < PEER_LIMIT; j++) {
-                reached += confirmedAt(j, epochId, unprovenLimit) >= candidate ? 1 : 0;
+            int reached = 1;
+            for (int j = 0; j < PEER_LIMIT && reached < count; j++) {
+                reached += j != i && confirmedAt(j, epochId, unprovenLimit) >= candidate ? 1 : 0;
             }
             if (reached >= count) {
                 replicated = candidate;

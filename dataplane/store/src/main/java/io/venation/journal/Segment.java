@@ -2,16 +2,15 @@ package io.venation.journal;
 
 import io.venation.store.StoreException;
 import io.venation.store.StoreFiles;
-import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 
 /**
  * Reads and writes whole sealed frames in the open file of a segment. Each subclass implements one format. All sequences must be
@@ -28,8 +27,10 @@ abstract sealed class Segment implements AutoCloseable permits PaddedSegment, Pa
 
     private volatile Path path;
 
+    /** Identifies the file. Null if it is only read. */
+    private Object key;
     /** The path for {@link #requireInPlace}, or null. */
-    private File file;
+    private NamedFile file;
     /** Position of the channel, or -1 if it is unknown. Adjacent batches then need no seek. */
     private long channelOffset;
 
@@ -126,9 +127,16 @@ abstract sealed class Segment implements AutoCloseable permits PaddedSegment, Pa
             final Path path, final ControlFile control, final long first, final OpenOption... options)
             throws IOException {
         final FileChannel channel = StoreFiles.open(path, options);
-        return control.format() == SegmentFormat.PADDED_BYTES
+        final Segment segment = control.format() == SegmentFormat.PADDED_BYTES
                 ? new PaddedSegment(path, channel, first, control.header)
                 : new PackedSegment(path, channel, first, control.header);
+        try {
+            segment.key = List.of(options).contains(StandardOpenOption.WRITE) ? StoreFiles.fileKey(path) : null;
+        } catch (final IOException e) {
+            channel.close();
+            throw e;
+        }
+        return segment;
     }
 
     final void writeHeader(final SegmentHeader header, final SegmentFormat format) throws IOException {
@@ -215,19 +223,47 @@ abstract sealed class Segment implements AutoCloseable permits PaddedSegment, Pa
     /** Returns the bytes that the file must have after the appends so far. Any thread. */
     abstract long appendedLength();
 
-    /** Throws if the name no longer leads to a file of a length, because it was deleted, truncated or replaced. Allocates only once. */
-    final void requireInPlace(final long length) throws IOException {
-        if (file == null && path.getFileSystem().equals(FileSystems.getDefault())) {
-            file = path.toFile();
+    /** Returns the bytes of all payloads so far. Any thread. */
+    long payloadBytes() {
+        return 0;
+    }
+
+    /** Writes zeroes after the last frame if that is due, and returns whether it has. Another thread may append meanwhile. */
+    boolean zeroAhead(final ZeroedSpace space) throws IOException {
+        return false;
+    }
+
+    /** Removes the zeroes after the last frame. Returns whether there were any. */
+    boolean trim() throws IOException {
+        return false;
+    }
+
+    /** Returns false if an older copy has overwritten frames of a range, which the length of the file would not show. */
+    boolean hasEntries(final long from, final long end) throws IOException {
+        return true;
+    }
+
+    /** Throws if the file was deleted, truncated, replaced or overwritten. Its last frames are those of a range. */
+    final void requireInPlace(final long from, final long end) throws IOException {
+        if (file == null) {
+            file = new NamedFile(path, key);
         }
-        if ((file == null || !isOwnLength(file.length(), length))
-                && (!Files.exists(path) || !isOwnLength(Files.size(path), length))) {
+        if (!hasOwnLength()) {
+            synchronized (this) { // the appending thread can have trimmed the file meanwhile
+                if (!hasOwnLength()) {
+                    throw displacement();
+                }
+            }
+        }
+        if (!hasEntries(from, end)) {
             throw displacement();
         }
     }
 
     /** The appending thread can have extended the file meanwhile. */
-    private boolean isOwnLength(final long named, final long appended) throws IOException {
+    private boolean hasOwnLength() throws IOException {
+        final long appended = appendedLength();
+        final long named = file.length();
         return named == appended || (named > appended && named <= channel.size());
     }
 

@@ -80,7 +80,7 @@ final class JournalWatchTest {
 
     private static boolean isInWait(final Thread thread) {
         final StackTraceElement[] stack = thread.getStackTrace();
-        return stack.length > 0 && stack[0].getMethodName().matches("awaitWords?|park");
+        return stack.length > 0 && stack[0].getMethodName().matches("await(Words?|Pair)|park");
     }
 
     @ParameterizedTest

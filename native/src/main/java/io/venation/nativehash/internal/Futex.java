@@ -64,6 +64,19 @@ public final class Futex {
                 && awaitWord(address, expected, timeoutNs);
     }
 
+    /** Does the same for two words. Before Linux 5.16, it only watches the first one. */
+    public static boolean await(
+            final long address,
+            final int expected,
+            final long otherAddress,
+            final int otherExpected,
+            final long timeoutNs) {
+        return NativeLibrary.isAvailable()
+                && !Thread.currentThread().isVirtual()
+                && (awaitPair(address, expected, otherAddress, otherExpected, timeoutNs)
+                        || awaitWord(address, expected, timeoutNs));
+    }
+
     /** Wakes all threads that wait for a word. Does nothing without the native library. Any thread. */
     public static void wake(final long address) {
         if (NativeLibrary.isAvailable()) {
@@ -74,6 +87,8 @@ public final class Futex {
     private static native boolean awaitWords(long words, int count, long timeoutNs);
 
     private static native boolean awaitWord(long address, int expected, long timeoutNs);
+
+    private static native boolean awaitPair(long address, int expected, long other, int otherExpected, long timeoutNs);
 
     private static native void wakeWord(long address);
 }

@@ -17,6 +17,7 @@ import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -93,6 +94,25 @@ final class LinkMessageReaderTest {
         Files.write(directory.resolve("control"), new byte[0]);
         reader = LinkMessageReader.open(directory);
         assertEquals(List.of(0L), MessageJournal.readUntil(0, reader));
+    }
+
+    @Test
+    void shouldFindTheFramesOfAWriterWhoseControlFileWasReplaced() throws Exception {
+        final Path control = directory.resolve("control");
+        journal.batch(10);
+        journal.force();
+        final Path older = Files.copy(control, directory.resolve("older"));
+        journal.batch(10);
+        journal.force();
+        Files.move(older, control, StandardCopyOption.ATOMIC_MOVE);
+        reader.close();
+        reader = LinkMessageReader.open(directory);
+        assertEquals(List.of(0L), MessageJournal.readUntil(0, reader));
+        CloseHelper.quietClose(journal);
+        while (reader.poll((_, _, _, _) -> {}, 1) == 0) {
+            Thread.sleep(5);
+        }
+        assertEquals(2, reader.next());
     }
 
     @Test

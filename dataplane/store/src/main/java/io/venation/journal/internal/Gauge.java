@@ -24,7 +24,9 @@ public enum Gauge {
     /** Not 0 if a copy needs each change of the watermark at once. */
     WANTS_WATERMARK(JournalControlEncoder.wantsWatermarkEncodingOffset()),
     /** Changes with the identity of this site, and with the provenance of its frames. */
-    SITE_CHANGES(JournalControlEncoder.siteChangesEncodingOffset());
+    SITE_CHANGES(JournalControlEncoder.siteChangesEncodingOffset()),
+    /** Changes with the position of any peer, so that a thread which is about to sleep misses none. */
+    CONFIRMATIONS(JournalControlEncoder.confirmationsEncodingOffset());
 
     /** In the file. */
     public final int offset;

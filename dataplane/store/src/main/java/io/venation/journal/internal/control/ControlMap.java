@@ -7,6 +7,7 @@ import io.venation.journal.SegmentHeader;
 import io.venation.journal.StreamContent;
 import io.venation.journal.internal.DiskMonitors;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Timing;
 import io.venation.nativehash.internal.Futex;
 import io.venation.store.StoreFiles;
 import java.io.IOException;
@@ -56,6 +57,13 @@ public final class ControlMap implements AutoCloseable {
 
     private static final int STAMP_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.stampEncodingOffset();
     private static final int STAMP_CHECK_OFFSET = POSITIONS_OFFSET + JournalControlEncoder.stampCheckEncodingOffset();
+
+    private static final int RECENT_TIMES_OFFSET = POSITIONS_OFFSET + 2_048;
+    private static final int RECENT_TIME_COUNT = 256;
+    /** If the two times of a frame differ by more, the exact one belongs to another frame. */
+    private static final long CLOCKS_APART_US = 2_000;
+    /** Keeps a damaged time from overflowing a sum. */
+    private static final long LONGEST_AGE_MS = 86_400_000;
 
     public static final int PEERS_OFFSET = 8_192;
     private static final int TIMES_OFFSET = PEERS_OFFSET + PEER_LIMIT * PeerEntryEncoder.BLOCK_LENGTH;
@@ -223,8 +231,27 @@ public final class ControlMap implements AutoCloseable {
         return !memory.isReadOnly();
     }
 
-    public void timeMs(final long sequence, final long timeMs) {
+    /** Records when a frame was appended, by the time of day and by the system's monotonic clock. */
+    public void time(final long sequence, final long timeMs, final long timeNs) {
         set(timeOffset(sequence), timeMs);
+        set(recentTimeOffset(sequence), timeNs);
+    }
+
+    /** Returns the µs since the append of one of the last frames. It is exact only for the very last ones of this release. */
+    public long ageUs(final long sequence, final long nowMs, final long nowNs) {
+        final long coarseUs = Math.clamp(nowMs - timeMs(sequence), 0, LONGEST_AGE_MS) * 1_000;
+        final long exactUs = (nowNs - get(recentTimeOffset(sequence))) / 1_000;
+        return exactUs >= 0 && Math.abs(exactUs - coarseUs) <= CLOCKS_APART_US ? exactUs : coarseUs;
+    }
+
+    private static long recentTimeOffset(final long sequence) {
+        return RECENT_TIMES_OFFSET + sequence % RECENT_TIME_COUNT * Long.BYTES;
+    }
+
+    /** Adds a time to a histogram. */
+    public void add(final Timing timing, final long us) {
+        add(timing.countOffset(us), 1);
+        add(timing.sumOffset(), us);
     }
 
     public long timeMs(final long sequence) {
@@ -263,6 +290,15 @@ public final class ControlMap implements AutoCloseable {
 
     public static void await(final long address, final long word, final long timeoutNs) {
         if (!Futex.await(address, (int) word, timeoutNs)) {
+            LockSupport.parkNanos(timeoutNs / POLL_DIVISOR);
+        }
+    }
+
+    /** Sleeps until the word at an offset is woken, unless it or a second one has changed. */
+    public void await(
+            final long offset, final long word, final long otherOffset, final long otherWord, final long timeoutNs) {
+        if (!Futex.await(
+                memory.address() + offset, (int) word, memory.address() + otherOffset, (int) otherWord, timeoutNs)) {
             LockSupport.parkNanos(timeoutNs / POLL_DIVISOR);
         }
     }

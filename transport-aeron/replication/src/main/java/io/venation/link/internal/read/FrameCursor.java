@@ -116,8 +116,9 @@ public final class FrameCursor implements AutoCloseable {
             return JournalReader.NOT_KEPT;
         }
         if (count == 0 && System.nanoTime() - checkedNs >= CHECK_NS) { // no writer uses a replaced control file
-            control.requireInPlace();
+            final boolean hasMore = control.recoverHidden(directory);
             checkedNs = System.nanoTime();
+            return hasMore ? fetch() : 0;
         }
         return count > 0 ? verify(count) : count;
     }

@@ -112,8 +112,9 @@ final class ReaderProgram extends Program {
     int turn() throws IOException {
         final int count = poll();
         isAtEnd = count == 0;
-        if (isAtEnd) {
-            reader.control().requireInPlace(); // the reader does that once in a real second
+        if (isAtEnd && reader.control().recoverHidden(directory)) { // the reader does that once in a real second
+            isAtEnd = false;
+            return 1;
         }
         final Holdings site = host.holdings;
         if (count < 0) {

@@ -1,0 +1,62 @@
+package io.venation.journal;
+
+import io.venation.nativehash.NativeLibrary;
+import io.venation.nativehash.internal.Descriptors;
+import io.venation.store.StoreFiles;
+import java.io.File;
+import java.io.IOException;
+import java.lang.ref.Reference;
+import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.agrona.BufferUtil;
+
+/** Finds out whether a name still leads to a file. One thread at a time. With the native library, it allocates nothing while it does. */
+final class NamedFile {
+    /** The name leads to another file, or to none. */
+    static final long GONE = -1;
+
+    private static final Charset NAMES =
+            Charset.forName(System.getProperty("sun.jnu.encoding"), Charset.defaultCharset());
+
+    private final Path path;
+    private final Object key;
+    // null in another file system, and without the native library
+    private final File file;
+    private final ByteBuffer name;
+    /** That of the name when it has last had the key, or 0. */
+    private long inode;
+
+    /** Watches the name of the file that has this key. */
+    NamedFile(final Path path, final Object key) {
+        this.path = path;
+        this.key = key;
+        final boolean isNative =
+                NativeLibrary.isAvailable() && path.getFileSystem().equals(FileSystems.getDefault());
+        final byte[] bytes = path.toString().getBytes(NAMES);
+        file = isNative ? path.toFile() : null;
+        name = isNative ? ByteBuffer.allocateDirect(bytes.length + 1).put(bytes) : null;
+    }
+
+    /** Returns the length of the file, or {@link #GONE}. */
+    long length() throws IOException {
+        final long present = name == null ? 0 : Descriptors.inode(BufferUtil.address(name));
+        Reference.reachabilityFence(name);
+        if (present != 0 && present == inode) {
+            return file.length();
+        }
+        try {
+            if (!Objects.equals(key, StoreFiles.fileKey(path))) {
+                return GONE;
+            }
+            inode = present;
+            return Files.size(path);
+        } catch (final NoSuchFileException _) {
+            return GONE;
+        }
+    }
+}
