@@ -18,9 +18,11 @@ public final class WakingThread implements AutoCloseable {
         }
     }
 
-    /** Ends the current or the next sleep. Any thread. */
+    /** Ends the current or the next sleep. Any thread. The loop itself must look for work before it sleeps. */
     public void wake() {
-        LockSupport.unpark(thread);
+        if (!thread.equals(Thread.currentThread())) {
+            LockSupport.unpark(thread);
+        }
     }
 
     public boolean isClosed() {

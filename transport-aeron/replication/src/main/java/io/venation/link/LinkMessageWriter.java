@@ -8,16 +8,15 @@ import io.venation.journal.JournalDirectory;
 import io.venation.journal.Retention;
 import io.venation.journal.StreamContent;
 import io.venation.link.internal.read.MessageSearch;
-import io.venation.link.internal.write.CommitThread;
 import io.venation.link.internal.write.CommitTracker.Outcome;
 import io.venation.link.internal.write.JournalWriter;
 import io.venation.link.internal.write.Originals;
+import io.venation.link.internal.write.WriterThreads;
 import io.venation.message.MessageClaim;
 import io.venation.message.MessageLimits;
 import io.venation.message.MessagePublisher;
 import io.venation.message.internal.MessageLayout;
 import io.venation.message.internal.MessageSender;
-import io.venation.message.internal.SendingThread;
 import io.venation.seal.ResultCode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -57,8 +56,7 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
     private static final int QUEUE_LENGTH = 2 << 20;
 
     private final int maxLength;
-    private final SendingThread writingThread;
-    private final CommitThread commitThread;
+    private final WriterThreads threads;
     private final JournalWriter writer;
     private final MessageSender sender;
     private boolean isClosed;
@@ -71,8 +69,7 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
             final Compression compression)
             throws IOException {
         maxLength = limits.maxLength();
-        writingThread = new SendingThread("venation-link-write", this::onError);
-        commitThread = new CommitThread(this::onError);
+        threads = new WriterThreads(this::onError);
         writer = new JournalWriter(
                 directory,
                 acknowledgement,
@@ -81,10 +78,10 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
                 false,
                 new MessageSender.Options(
                         maxLength, QUEUE_LENGTH, false, SystemNanoClock.INSTANCE, SystemEpochClock.INSTANCE),
-                writingThread,
-                commitThread::wake);
+                threads.writing,
+                threads::wake);
         sender = writer.sender;
-        commitThread.start(writer::commit);
+        threads.start(directory, writer, acknowledgement, () -> {});
         final long aheadMs = writer.recovered.timeMs() - SystemEpochClock.INSTANCE.time();
         if (aheadMs > StreamStatus.CLOCK_TOLERANCE_MS) {
             LoggerFactory.getLogger(LinkMessageWriter.class)
@@ -285,8 +282,7 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
         }
         isClosed = true;
         sender.closeInput();
-        writingThread.close();
-        commitThread.close();
+        threads.close();
         writer.close();
     }
 }

@@ -1,13 +1,18 @@
 package io.venation.link;
 
+import io.venation.hashing.Kernels;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.PeerStatus;
+import io.venation.journal.StreamContent;
+import io.venation.journal.internal.Timing;
 import io.venation.journal.internal.Watermark;
+import io.venation.link.internal.read.MessageSearch;
 import io.venation.metrics.Metric;
 import io.venation.metrics.Metrics;
 import io.venation.metrics.Samples;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +24,8 @@ import org.agrona.concurrent.SystemEpochClock;
  * @param directory of the journal. While it has none, there are no values.
  */
 public record LinkMetrics(Path directory) implements Metrics.Source {
+    private static final long COUNT_LIMIT = 1L << 48;
+
     @Override
     public void addTo(final Samples samples) throws IOException {
 
@@ -31,10 +38,44 @@ public record LinkMetrics(Path directory) implements Metrics.Source {
             samples.add(Metric.LINK_DURABLE_FRAMES_TOTAL, control.durable());
             samples.add(Metric.LINK_WRITTEN_FRAMES_TOTAL, control.written());
             samples.add(Metric.LINK_ALONE, Watermark.isAlone(control.state()) ? 1 : 0);
+            samples.add(Metric.LINK_MESSAGES_TOTAL, (double) durableCount(control));
+            addTiming(samples, Metric.LINK_FSYNC_SECONDS, control, Timing.FSYNC);
+            addTiming(samples, Metric.LINK_COMMIT_SECONDS, control, Timing.COMMIT);
             addStream(samples, status, nowMs);
             addNotes(samples, GapNote.list(directory, control));
             addConsumers(samples, control);
             status.sites().forEach(site -> addSite(samples, site));
+        }
+    }
+
+    private long durableCount(final JournalControl control) throws IOException {
+        final long durable = control.durable();
+        try (MessageSearch search = new MessageSearch(directory, control, Kernels.select())) {
+            return control.content() == StreamContent.MESSAGES
+                    ? search.endBefore(durable).number()
+                    : durable;
+        }
+    }
+
+    /** Adds a histogram, unless it is empty. The limit on each count keeps a damaged one from overflowing the total. */
+    private static void addTiming(
+            final Samples samples, final Metric metric, final JournalControl control, final Timing timing) {
+        final Samples histogram = new Samples();
+        long count = 0;
+        for (final int limitUs : Timing.LIMITS_US) {
+            count += Math.min(control.count(timing, limitUs), COUNT_LIMIT);
+            histogram.add(
+                    metric,
+                    Map.of(
+                            Samples.LIMIT,
+                            BigDecimal.valueOf(limitUs, 6).stripTrailingZeros().toPlainString()),
+                    (double) count);
+        }
+        count += Math.min(control.count(timing, Long.MAX_VALUE), COUNT_LIMIT);
+        histogram.add(metric, Map.of(Samples.LIMIT, "+Inf"), (double) count);
+        histogram.add(metric, control.sumUs(timing) / 1e6);
+        if (count > 0) {
+            samples.addAll(histogram);
         }
     }
 

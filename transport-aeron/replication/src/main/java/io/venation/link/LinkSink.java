@@ -1,8 +1,8 @@
 package io.venation.link;
 
-import io.venation.aeron.internal.AgentGate;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.Retention;
+import io.venation.link.internal.aeron.AgentTurns;
 import io.venation.link.internal.aeron.SessionChannel;
 import io.venation.link.internal.aeron.Threads;
 import io.venation.link.internal.sink.Sink;
@@ -94,7 +94,7 @@ public final class LinkSink implements Agent, AutoCloseable {
 
     private final SessionContext context;
     private final Sink sink;
-    private final AgentGate gate;
+    private final AgentTurns turns;
 
     /**
      * Opens the journal. The first {@link #doWork()} connects.
@@ -124,11 +124,12 @@ public final class LinkSink implements Agent, AutoCloseable {
     LinkSink(final SessionContext context, final Source source, final List<Copy> copies, final Protocol protocol)
             throws IOException {
         this.context = context;
+        turns = new AgentTurns(context.aeron());
         sink = new Sink(
-                Threads.environment(context),
+                Threads.environment(context, turns),
                 SessionChannel.dialer(context, protocol, source::endpoint),
                 copies.stream().map(Copy::flatten).toList());
-        gate = new AgentGate(context.aeron(), sink::close);
+        turns.open(sink::close);
     }
 
     @Override
@@ -149,13 +150,13 @@ public final class LinkSink implements Agent, AutoCloseable {
         if (context.aeron().isClosed()) {
             throw new AgentTerminationException("the Aeron client is closed");
         }
-        if (!gate.enter()) {
+        if (!turns.enter()) {
             return 0;
         }
         try {
             return sink.doWork();
         } finally {
-            gate.leave();
+            turns.leave();
         }
     }
 
@@ -176,6 +177,6 @@ public final class LinkSink implements Agent, AutoCloseable {
     /** Ends the session, and forces the journals to disk. */
     @Override
     public void close() {
-        gate.close();
+        turns.close();
     }
 }

@@ -2,12 +2,12 @@ package io.venation.link;
 
 import io.aeron.Publication;
 import io.venation.aeron.LineStatus;
-import io.venation.aeron.internal.AgentGate;
 import io.venation.hashing.Kernels;
 import io.venation.internal.Closing;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
+import io.venation.link.internal.aeron.AgentTurns;
 import io.venation.link.internal.aeron.SessionChannel;
 import io.venation.link.internal.aeron.SourceServer;
 import io.venation.link.internal.aeron.Threads;
@@ -102,7 +102,7 @@ public final class LinkSite implements Agent, AutoCloseable {
 
     private final Site site;
     private final SourceServer server;
-    private final AgentGate gate;
+    private final AgentTurns turns;
 
     /**
      * Opens the journals, and starts to listen.
@@ -116,8 +116,9 @@ public final class LinkSite implements Agent, AutoCloseable {
             throw new IllegalArgumentException(
                     "name=" + network.name() + ": must have 1.." + PeerStatus.NAME_LIMIT + " bytes of printable text");
         }
+        turns = new AgentTurns(context.aeron());
         site = new Site(
-                Threads.environment(context),
+                Threads.environment(context, turns),
                 new Site.Options(
                         network.name(),
                         options.directories()::list,
@@ -145,7 +146,7 @@ public final class LinkSite implements Agent, AutoCloseable {
             site.close();
             throw e;
         }
-        gate = new AgentGate(context.aeron(), () -> Closing.all(server, site));
+        turns.open(() -> Closing.all(server, site));
     }
 
     /** A site recognizes its other addresses in the first report. With keys, it would refuse itself before that. */
@@ -212,7 +213,7 @@ public final class LinkSite implements Agent, AutoCloseable {
      */
     @Override
     public int doWork() throws IOException {
-        if (!gate.enter()) {
+        if (!turns.enter()) {
             return 0;
         }
         try {
@@ -223,7 +224,7 @@ public final class LinkSite implements Agent, AutoCloseable {
             }
             return 1;
         } finally {
-            gate.leave();
+            turns.leave();
         }
     }
 
@@ -239,6 +240,6 @@ public final class LinkSite implements Agent, AutoCloseable {
     /** Ends all sessions, and forces the journals to disk. */
     @Override
     public void close() {
-        gate.close();
+        turns.close();
     }
 }

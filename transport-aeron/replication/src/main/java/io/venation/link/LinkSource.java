@@ -2,10 +2,10 @@ package io.venation.link;
 
 import io.aeron.Publication;
 import io.venation.aeron.LineStatus;
-import io.venation.aeron.internal.AgentGate;
 import io.venation.internal.Closing;
 import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
+import io.venation.link.internal.aeron.AgentTurns;
 import io.venation.link.internal.aeron.SourceServer;
 import io.venation.link.internal.aeron.Threads;
 import io.venation.link.internal.source.Source;
@@ -27,7 +27,7 @@ import org.agrona.concurrent.AgentTerminationException;
  * Sends journals to up to {@value JournalControl#PEER_LIMIT} sinks, at one port. The writer of a journal can be another process. If that
  * process has ended and has left frames that are not durable, the source recovers them.
  *
- * <p>One thread drives {@link #doWork()}. If it is parked, another thread of the source wakes it when a journal has new durable frames.
+ * <p>One thread drives {@link #doWork()}. While it sleeps, another thread sends the new durable frames of a journal, or unparks it.
  * {@link LinkEnd} runs a source on a plane.
  */
 public final class LinkSource implements Agent, AutoCloseable {
@@ -50,7 +50,7 @@ public final class LinkSource implements Agent, AutoCloseable {
 
     private final Source source;
     private final SourceServer server;
-    private final AgentGate gate;
+    private final AgentTurns turns;
 
     /**
      * Opens the journal and the subscription.
@@ -85,8 +85,9 @@ public final class LinkSource implements Agent, AutoCloseable {
             final List<Options> options,
             final Protocol protocol)
             throws IOException {
+        turns = new AgentTurns(context.aeron());
         source = new Source(
-                Threads.environment(context),
+                Threads.environment(context, turns),
                 options.stream()
                         .map(stream -> new SourceStream.Options(stream.directory(), stream.retention(), stream.log()))
                         .toList());
@@ -102,7 +103,7 @@ public final class LinkSource implements Agent, AutoCloseable {
             source.close();
             throw e;
         }
-        gate = new AgentGate(context.aeron(), () -> Closing.all(server, source));
+        turns.open(() -> Closing.all(server, source));
     }
 
     /**
@@ -129,13 +130,13 @@ public final class LinkSource implements Agent, AutoCloseable {
      */
     @Override
     public int doWork() throws IOException {
-        if (!gate.enter()) {
+        if (!turns.enter()) {
             return 0;
         }
         try {
             return server.doWork() + source.doWork();
         } finally {
-            gate.leave();
+            turns.leave();
         }
     }
 
@@ -156,6 +157,6 @@ public final class LinkSource implements Agent, AutoCloseable {
     /** Ends all sessions. */
     @Override
     public void close() {
-        gate.close();
+        turns.close();
     }
 }

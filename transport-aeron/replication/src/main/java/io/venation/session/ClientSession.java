@@ -4,6 +4,7 @@ import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
 import io.venation.aeron.ChannelKeys;
+import io.venation.aeron.internal.idle.LineLoad;
 import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.codec.session.CloseEncoder;
 import io.venation.codec.session.FailureCode;
@@ -118,8 +119,10 @@ public final class ClientSession extends Session {
     }
 
     private Subscription subscribe(final String channel, final int streamId) {
-        return own(ChannelKeys.addSubscription(
-                context.aeron(), connection == null ? channel : ChannelKeys.receive(channel), streamId));
+        return own(LineLoad.ofSession(
+                context.aeron(),
+                ChannelKeys.addSubscription(
+                        context.aeron(), connection == null ? channel : ChannelKeys.receive(channel), streamId)));
     }
 
     /** Returns a stream id that differs between the clients of one driver, so that each reads only its own replies. */

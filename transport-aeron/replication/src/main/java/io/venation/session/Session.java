@@ -3,6 +3,7 @@ package io.venation.session;
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.venation.aeron.ChannelKeys;
+import io.venation.aeron.internal.idle.LineLoad;
 import io.venation.aeron.internal.path.NetworkPath;
 import io.venation.codec.session.CloseDecoder;
 import io.venation.codec.session.FailureCode;
@@ -488,8 +489,12 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     /** Opens a stream to the peer, which the caller owns. */
     final ExclusivePublication publish(final String channel, final int streamId) {
         final String routed = path == null ? channel : path.channel(channel);
-        return ChannelKeys.addPublication(
-                context.aeron(), connection == null ? routed : ChannelKeys.sendTo(routed, connection.peer()), streamId);
+        return LineLoad.ofSession(
+                context.aeron(),
+                ChannelKeys.addPublication(
+                        context.aeron(),
+                        connection == null ? routed : ChannelKeys.sendTo(routed, connection.peer()),
+                        streamId));
     }
 
     /** Returns an image if it comes from the peer, otherwise null. All trusted nodes can send to an encrypted socket. */

@@ -4,6 +4,7 @@ import io.aeron.Image;
 import io.aeron.Subscription;
 import io.aeron.logbuffer.BlockHandler;
 import io.venation.aeron.ChannelKeys;
+import io.venation.aeron.internal.idle.LineLoad;
 import io.venation.codec.session.FailureCode;
 import io.venation.internal.Closing;
 import io.venation.receipt.Suite;
@@ -107,8 +108,10 @@ public final class SessionServer implements AutoCloseable {
     }
 
     private Subscription subscribe(final String channel, final int streamId) {
-        return ChannelKeys.addSubscription(
-                context.aeron(), listener == null ? channel : ChannelKeys.receive(channel), streamId);
+        return LineLoad.ofSession(
+                context.aeron(),
+                ChannelKeys.addSubscription(
+                        context.aeron(), listener == null ? channel : ChannelKeys.receive(channel), streamId));
     }
 
     /**

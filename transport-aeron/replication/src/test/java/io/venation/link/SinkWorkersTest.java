@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import io.venation.journal.internal.FrameLocation;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.Worker;
+import io.venation.link.internal.aeron.AgentTurns;
 import io.venation.link.internal.aeron.SessionChannel;
 import io.venation.link.internal.aeron.Threads;
 import io.venation.link.internal.sink.Sink;
@@ -75,7 +76,7 @@ class SinkWorkersTest extends LinkSites {
 
     private Sink sink(final int handOverCount, final LinkSink.Copy... copies) throws IOException {
         final SessionContext context = context();
-        final Environment real = Threads.environment(context);
+        final Environment real = Threads.environment(context, new AgentTurns(context.aeron()));
         final SessionEndpoint endpoint = SessionEndpoint.to("127.0.0.1", port, 0);
         return new Sink(
                 new Environment(
@@ -83,6 +84,7 @@ class SinkWorkersTest extends LinkSites {
                         real.clock(),
                         real.epochClock(),
                         name -> new Watched(name, real.workers().apply(name)),
+                        real.turns(),
                         null,
                         real.trust(),
                         null,

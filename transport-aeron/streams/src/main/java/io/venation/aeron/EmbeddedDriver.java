@@ -189,7 +189,7 @@ public final class EmbeddedDriver implements AutoCloseable {
 
     /**
      * Creates an idle strategy for the agents of sessions. It never spins, because the driver and other agents need the processor
-     * time. It sleeps for 0.2 to 8 ms. Under a light load, it wakes the driver after work, and the driver wakes it.
+     * time. It sleeps for 0.2 to 8 ms. Under a light load, it runs the driver after work, and a datagram ends its sleep.
      *
      * @return a strategy for any number of threads.
      */

@@ -72,7 +72,12 @@ public enum Metric {
     SENT_MESSAGES_TOTAL("sent messages", "Messages that the publications of a plane have passed to Aeron."),
     RECEIVED_MESSAGES_TOTAL("received messages", "Messages that the subscriptions of a plane have delivered."),
     LOST_MESSAGES_TOTAL("lost messages", "Messages that are missing between those that a subscription has received."),
-    MESSAGE_LOSSES_TOTAL("losses of messages", "Losses that subscriptions have reported, by reason.");
+    MESSAGE_LOSSES_TOTAL("losses of messages", "Losses that subscriptions have reported, by reason."),
+
+    LINK_MESSAGES_TOTAL("durable messages", "Messages that are durable at this site; frames in a byte stream."),
+    LINK_FSYNC_SECONDS("fsync", "Duration of the fsyncs of new frames."),
+    LINK_COMMIT_SECONDS(
+            "commit", "Time from the write of a frame at the original until the required sites have confirmed it.");
 
     /** Tells what the values of a metric measure. */
     public enum Unit {
@@ -113,9 +118,14 @@ public enum Metric {
         return help;
     }
 
-    /** Returns true for a counter, and false for a gauge. */
+    /** Returns true for a counter, and false for a gauge or a histogram. */
     public boolean isCounter() {
         return name().endsWith(COUNTER_ENDING);
+    }
+
+    /** Returns whether the values are the counts of buckets, with the label {@link Samples#LIMIT}, and their sum, without that label. */
+    public boolean isHistogram() {
+        return this == LINK_FSYNC_SECONDS || this == LINK_COMMIT_SECONDS;
     }
 
     /** Returns the unit with which the name ends. */

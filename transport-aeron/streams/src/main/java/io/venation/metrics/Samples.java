@@ -13,6 +13,9 @@ public final class Samples {
     /** Label: the check that a frame has failed. */
     public static final String REASON = "reason";
 
+    /** Label of a histogram's bucket, which counts all values up to this limit. The last one is {@code +Inf}. */
+    public static final String LIMIT = "le";
+
     private final Map<Metric, Map<Map<String, String>, Double>> values = new EnumMap<>(Metric.class);
 
     /** Creates an object without values. */

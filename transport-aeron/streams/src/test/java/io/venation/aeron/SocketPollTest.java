@@ -9,6 +9,7 @@ import io.aeron.Aeron;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.venation.aeron.internal.idle.DriverIdleStrategy;
+import io.venation.aeron.internal.idle.DriverTurns;
 import io.venation.aeron.internal.idle.LineLoad;
 import io.venation.aeron.internal.idle.SocketPoll;
 import io.venation.aeron.internal.idle.SocketWait;
@@ -51,8 +52,8 @@ final class SocketPollTest {
             clock);
     private final MediaDriver.Context context = new MediaDriver.Context();
     private final SocketWait wait = new SocketWait();
-    private final IdleStrategy idle =
-            new DriverIdleStrategy(guard, new LineLoad(wait::wake, clock), wait, context, Profile.Idle.BACKOFF);
+    private final IdleStrategy idle = new DriverIdleStrategy(
+            guard, new LineLoad(new DriverTurns(wait), clock), context, () -> 0, Profile.Idle.BACKOFF);
 
     SocketPollTest() throws IOException {}
 

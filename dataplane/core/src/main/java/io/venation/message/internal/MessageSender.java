@@ -56,11 +56,15 @@ public final class MessageSender {
     /** A longer batch waits for the agent, so that offers under load read no clock. */
     private static final int WAITING_LIMIT = 8 * 1024;
 
+    /** So many bytes are worth a thread of their own. */
+    private static final int BACKLOG_LENGTH = 32 * 1024;
+
     private final MessageEncoder encoder;
     private final MessageQueue queue;
     private final FrameOutlet outlet;
     private final Options options;
     private final Runnable wakeAgent;
+    private final Runnable onBacklog;
     private final MessageClaim.Owner claims = this::end;
     private final AtomicBoolean isSending = new AtomicBoolean();
     /**
@@ -99,6 +103,17 @@ public final class MessageSender {
     /** Creates a sender. It runs {@code wakeAgent} on any thread after it has become {@linkplain #isScheduled scheduled}. */
     public MessageSender(
             final MessageEncoder encoder, final FrameOutlet outlet, final Options options, final Runnable wakeAgent) {
+        this(encoder, outlet, options, wakeAgent, () -> {});
+    }
+
+    /** Creates a sender that also runs {@code onBacklog} for each message that follows a long batch. */
+    MessageSender(
+            final MessageEncoder encoder,
+            final FrameOutlet outlet,
+            final Options options,
+            final Runnable wakeAgent,
+            final Runnable onBacklog) {
+        this.onBacklog = onBacklog;
         this.encoder = encoder;
         this.outlet = outlet;
         this.options = options;
@@ -281,6 +296,8 @@ public final class MessageSender {
             sendAndUnlock();
         } else if (!isScheduled) {
             schedule();
+        } else if (length > BACKLOG_LENGTH) {
+            onBacklog.run();
         }
     }
 

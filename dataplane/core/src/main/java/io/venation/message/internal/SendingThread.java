@@ -11,11 +11,16 @@ import org.agrona.ErrorHandler;
  * <p>Right after work, the thread takes a few of the system's shortest sleeps, and is not woken. If each message of a burst woke it,
  * it could take the core of the offering thread for each message, and frames would not fill. After a single batch it takes only
  * one, because the next stages of a lone message need the processor.
+ *
+ * <p>If the next stage has a thread, that one can {@linkplain #standIn stand in} at low rates, which saves the hand-over between the two.
  */
 public final class SendingThread implements AutoCloseable {
     private static final int NAP_COUNT = 8;
     /** While the offers send their own batches, each nap only takes a core from them. */
     private static final long STEADY_NAP_NS = 200_000;
+
+    /** A batch with more frames shows a rate that needs this thread beside a stand-in. */
+    private static final int LONE_FRAMES = 3;
 
     private static final long RETRY_NS = 1_000_000;
 
@@ -25,6 +30,9 @@ public final class SendingThread implements AutoCloseable {
     private volatile MessageSender[] senders = {};
     private long claimPatienceNs = Long.MAX_VALUE;
     private volatile boolean needsWaking;
+    /** Null unless another thread stands in. */
+    private volatile Runnable wakeStandIn;
+
     private int seenBatchCount;
 
     /** Prepares a daemon thread, which starts with the first sender. The handler gets the errors of outlets. */
@@ -42,7 +50,7 @@ public final class SendingThread implements AutoCloseable {
     /** Creates a sender that this thread serves. */
     public synchronized MessageSender add(
             final MessageEncoder encoder, final FrameOutlet outlet, final MessageSender.Options options) {
-        final MessageSender sender = new MessageSender(encoder, outlet, options, this::wake);
+        final MessageSender sender = new MessageSender(encoder, outlet, options, this::onScheduled, this::wake);
         final MessageSender[] more = Arrays.copyOf(senders, senders.length + 1);
         more[more.length - 1] = sender;
         senders = more;
@@ -57,6 +65,41 @@ public final class SendingThread implements AutoCloseable {
         senders = Arrays.stream(senders).filter(other -> !other.equals(sender)).toArray(MessageSender[]::new);
     }
 
+    /** Lets this thread sleep until there is a backlog. New messages wake another thread instead, which must call {@link #standIn}. */
+    public void delegate(final Runnable wakeOther) {
+        wakeStandIn = wakeOther;
+    }
+
+    /** Sends one batch of each sender in the calling thread, if this one sleeps. Wakes this one if that is not enough. */
+    public void standIn() {
+        if (wakeStandIn != null && needsWaking && hasRunnable()) {
+            final int work = doWork();
+            if (work == 0 || work > LONE_FRAMES) {
+                wake();
+            } else if (hasRunnable()) {
+                onScheduled();
+            }
+        }
+    }
+
+    private boolean hasRunnable() {
+        for (final MessageSender sender : senders) {
+            if (sender.isScheduled() && !sender.isStalled()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void onScheduled() {
+        final Runnable other = wakeStandIn;
+        if (other == null) {
+            wake();
+        } else if (needsWaking) {
+            other.run();
+        }
+    }
+
     private void wake() {
         if (needsWaking) {
             needsWaking = false;
@@ -68,7 +111,10 @@ public final class SendingThread implements AutoCloseable {
         int napsLeft = 0;
         boolean hasWorked = false;
         while (!thread.isClosed()) {
-            if (doWork() > 0) {
+            final int work = doWork();
+            if (work > 0 && work <= LONE_FRAMES && wakeStandIn != null) {
+                napsLeft = 0;
+            } else if (work > 0) {
                 napsLeft = hasWorked ? NAP_COUNT : 1;
                 hasWorked = true;
             } else if (napsLeft > 0) {

@@ -2,12 +2,11 @@ package io.venation.kafka.internal;
 
 import io.venation.journal.Retention;
 import io.venation.link.internal.batch.BatchWriter;
-import io.venation.link.internal.write.CommitThread;
 import io.venation.link.internal.write.JournalWriter;
+import io.venation.link.internal.write.WriterThreads;
 import io.venation.message.MessageLimits;
 import io.venation.message.internal.MessageLayout;
 import io.venation.message.internal.MessageSender;
-import io.venation.message.internal.SendingThread;
 import io.venation.seal.ResultCode;
 import java.io.IOException;
 import java.util.Map;
@@ -24,8 +23,7 @@ final class TopicWriter implements AutoCloseable {
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(200);
 
     private final Topic topic;
-    private final SendingThread writingThread = new SendingThread("venation-link-write", this::onError);
-    private final CommitThread commitThread = new CommitThread(this::onError);
+    private final WriterThreads threads = new WriterThreads(this::onError);
     private final JournalWriter writer;
     private final BatchWriter batches;
 
@@ -43,19 +41,18 @@ final class TopicWriter implements AutoCloseable {
                         false,
                         SystemNanoClock.INSTANCE,
                         SystemEpochClock.INSTANCE),
-                writingThread,
-                commitThread::wake);
+                threads.writing,
+                threads::wake);
         try {
             batches = new BatchWriter(topic.directory, writer, SystemNanoClock.INSTANCE);
         } catch (final IOException | RuntimeException e) {
             close();
             throw e;
         }
-        commitThread.start(this::commit);
+        threads.start(topic.directory, writer, writing.acknowledgement(), this::onCommit);
     }
 
-    private void commit() {
-        writer.commit();
+    private void onCommit() {
         topic.wake();
         final IOException failure = writer.failure();
         if (failure != null && !writer.isStopped()) {
@@ -137,8 +134,7 @@ final class TopicWriter implements AutoCloseable {
     @Override
     public void close() {
         writer.sender.closeInput();
-        writingThread.close();
-        commitThread.close();
+        threads.close();
         try {
             writer.close();
         } catch (final IOException e) {

@@ -16,6 +16,7 @@ import org.agrona.concurrent.NanoClock;
  * @param clock            the system's monotonic clock.
  * @param epochClock       the time of day.
  * @param workers          creates a worker with a name.
+ * @param turns            of the link's thread.
  * @param keys             null if the sessions use no keys.
  * @param trust            knows the keys and the permissions of the peers.
  * @param totals            null if frames are not counted.
@@ -28,6 +29,7 @@ public record Environment(
         NanoClock clock,
         EpochClock epochClock,
         Function<String, Worker> workers,
+        Turns turns,
         KeyDirectory keys,
         Trust trust,
         StreamTotals totals,

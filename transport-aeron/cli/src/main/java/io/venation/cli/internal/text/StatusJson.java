@@ -50,7 +50,7 @@ public final class StatusJson {
         final Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("title", metric.title());
         fields.put("help", metric.help());
-        fields.put("type", metric.isCounter() ? "counter" : "gauge");
+        fields.put("type", metric.isHistogram() ? "histogram" : metric.isCounter() ? "counter" : "gauge");
         fields.put("unit", metric.unit().name().toLowerCase(Locale.ROOT));
         fields.put("samples", samples);
         return fields;

@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -43,6 +44,13 @@ public final class TopScreen {
                     final Map<String, Double> samples = values.computeIfAbsent(metric, _ -> new LinkedHashMap<>());
                     for (final Object sample : (List<?>) fields.get("samples")) {
                         final Map<?, ?> labels = (Map<?, ?>) ((Map<?, ?>) sample).get("labels");
+                        if (metric.isHistogram()) { // of all streams together
+                            samples.merge(
+                                    Objects.toString(labels.get(Samples.LIMIT), ""),
+                                    ((Number) ((Map<?, ?>) sample).get("value")).doubleValue(),
+                                    Double::sum);
+                            continue;
+                        }
                         samples.put(
                                 labels.values().stream().map(Object::toString).collect(Collectors.joining(" ")),
                                 ((Number) ((Map<?, ?>) sample).get("value")).doubleValue());
@@ -104,6 +112,10 @@ public final class TopScreen {
             if (metric == Metric.UPTIME_SECONDS || status.peerMetrics().contains(metric)) {
                 return;
             }
+            if (metric.isHistogram()) {
+                lines.add(meanRow(metric, previous, status, seconds));
+                return;
+            }
             final int before = lines.size();
             values.forEach((label, value) -> {
                 if (value != 0) {
@@ -124,6 +136,20 @@ public final class TopScreen {
             lines.addAll(status.notes());
         }
         return lines;
+    }
+
+    /** Shows the rate of a histogram's values, and their mean since the last update. Without new ones, it shows the mean of all. */
+    private static String meanRow(
+            final Metric metric, final Status previous, final Status status, final double seconds) {
+        final double count = status.value(metric, "+Inf");
+        final double newCount = count - previous.value(metric, "+Inf");
+        final double sum = status.value(metric, "");
+        return ROW.formatted(
+                metric.title() + ", mean",
+                seconds > 0 ? format(Metric.Unit.COUNT, Math.max(0, newCount) / seconds) : "",
+                format(
+                        metric.unit(),
+                        seconds > 0 && newCount > 0 ? (sum - previous.value(metric, "")) / newCount : sum / count));
     }
 
     private static String row(final Metric metric, final String label, final double rate, final double value) {

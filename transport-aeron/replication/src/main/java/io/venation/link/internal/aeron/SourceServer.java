@@ -17,7 +17,7 @@ import io.venation.session.SessionServer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 import org.agrona.CloseHelper;
@@ -30,9 +30,7 @@ public final class SourceServer implements AutoCloseable {
     private final SessionServer server;
     private final List<WatchThread> watches = new ArrayList<>();
 
-    /** The last thread that has called {@link #doWork()}. */
-    private volatile Thread agentThread;
-
+    /** Whether a journal has had new frames since the last turn. */
     private volatile boolean hasNews;
 
     /** Turns until the sessions have asked all their lanes for the last news. */
@@ -67,9 +65,8 @@ public final class SourceServer implements AutoCloseable {
         CloseHelper.quietCloseAll(watches);
         watches.clear();
         streams.stream()
-                .map(stream -> stream.control)
                 .gather(Gatherers.windowFixed(JournalWatch.JOURNAL_LIMIT))
-                .forEach(journals -> watches.add(new WatchThread(journals, this::onNews)));
+                .forEach(journals -> watches.add(new WatchThread(journals, this::standIn)));
     }
 
     /** Runs one turn of all sessions, and returns the work done. */
@@ -83,16 +80,13 @@ public final class SourceServer implements AutoCloseable {
         return work;
     }
 
-    private void onNews() {
+    private void standIn(final BooleanSupplier step) {
         hasNews = true;
-        LockSupport.unpark(agentThread);
+        source.turns().standIn(step);
     }
 
     /** Returns 1 if the thread must take another turn. */
     private int takeNews() {
-        if (!Thread.currentThread().equals(agentThread)) {
-            agentThread = Thread.currentThread();
-        }
         if (hasNews) {
             hasNews = false;
             scanTurns = Math.ceilDiv(source.streams().size(), LinkSession.SCAN_COUNT);

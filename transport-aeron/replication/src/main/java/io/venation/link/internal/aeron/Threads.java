@@ -2,6 +2,7 @@ package io.venation.link.internal.aeron;
 
 import io.venation.aeron.EmbeddedDriver;
 import io.venation.link.internal.Environment;
+import io.venation.link.internal.Turns;
 import io.venation.security.KeyDirectory;
 import io.venation.session.SessionContext;
 import java.util.UUID;
@@ -18,7 +19,7 @@ public final class Threads {
     private Threads() {}
 
     /** Returns the environment of the thread that uses a context. */
-    public static Environment environment(final SessionContext context) {
+    public static Environment environment(final SessionContext context, final Turns turns) {
         final KeyDirectory keys =
                 context.nodes() == null ? null : context.nodes().keys();
         return new Environment(
@@ -26,6 +27,7 @@ public final class Threads {
                 context.clock(),
                 SystemEpochClock.INSTANCE,
                 WorkerThread::new,
+                turns,
                 keys,
                 new KeyTrust(keys),
                 context.totals(),

@@ -2,6 +2,7 @@ package io.venation.link.internal.sim;
 
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.Trust;
+import io.venation.link.internal.Turns;
 import io.venation.link.internal.Worker;
 import io.venation.link.internal.sim.disk.Mount;
 import java.io.IOException;
@@ -14,10 +15,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.AgentTerminationException;
 
 /** A simulated process. Its threads take turns, and it can be killed within any of its disk operations. */
-abstract class Program implements Trust {
+abstract class Program implements Trust, Turns {
     final World world;
     final Host host;
     final Mount mount;
@@ -32,6 +34,7 @@ abstract class Program implements Trust {
     private final List<Tasks> workers = new ArrayList<>();
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private boolean isEnded;
+    private boolean isBetweenTurns;
 
     private interface Action {
         int run() throws IOException;
@@ -76,6 +79,7 @@ abstract class Program implements Trust {
                 host::nanoTime,
                 host::timeMs,
                 this::newWorker,
+                this,
                 null,
                 this,
                 null,
@@ -106,6 +110,19 @@ abstract class Program implements Trust {
                 .findFirst()
                 .filter(site -> site.name.equals(peer));
     }
+
+    @Override
+    public void wake() {} // each step of the process is a turn
+
+    @Override
+    public void standIn(final BooleanSupplier step) {
+        if (isBetweenTurns && !mount.isKilled() && world.chance(50)) {
+            step.getAsBoolean();
+        }
+    }
+
+    /** Runs what another thread of the process does between two turns. */
+    void betweenTurns() {}
 
     private Worker newWorker(final String purpose) {
         workers.add(new Tasks());
@@ -142,6 +159,8 @@ abstract class Program implements Trust {
 
     private int turnOfThreads() throws IOException {
         int work = 0;
+        isBetweenTurns = true;
+        betweenTurns();
         for (int i = 0; i < workers.size(); i++) {
             final Queue<Runnable> queue = workers.get(i).queue;
             if (!queue.isEmpty()) {
@@ -151,6 +170,7 @@ abstract class Program implements Trust {
                 }
             }
         }
+        isBetweenTurns = false;
         final int own = mount.isKilled() ? 0 : turn();
         return own < 0 ? own : own + work;
     }
@@ -193,6 +213,7 @@ abstract class Program implements Trust {
             return;
         }
         isEnded = true;
+        isBetweenTurns = false;
         List.copyOf(channels).forEach(MemoryChannel::close);
         for (final AutoCloseable resource : resources) {
             try {

@@ -1,6 +1,7 @@
 package io.venation.link.internal.sim;
 
 import io.venation.link.internal.site.Site;
+import io.venation.link.internal.source.SourceStream;
 import java.io.IOException;
 import java.util.List;
 
@@ -37,6 +38,11 @@ final class ServiceProgram extends Program {
                                 world.hasKeys ? peer.name : peer.address, world.network.dialer(this, peer)))
                         .toList()));
         world.network.listen(this, site.source()::accept);
+    }
+
+    @Override
+    void betweenTurns() {
+        standIn(() -> site.source().streams().stream().allMatch(SourceStream::sendNow));
     }
 
     @Override

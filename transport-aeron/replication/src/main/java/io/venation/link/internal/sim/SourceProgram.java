@@ -20,6 +20,11 @@ final class SourceProgram extends Program {
     }
 
     @Override
+    void betweenTurns() {
+        standIn(() -> source.streams().stream().allMatch(SourceStream::sendNow));
+    }
+
+    @Override
     int turn() {
         return Network.serve(this) + source.doWork();
     }

@@ -66,7 +66,7 @@ final class Disk implements AutoCloseable {
         if (busyRuns.size() == RUN_LIMIT) {
             return null;
         }
-        final Run run = freeRuns.isEmpty() ? new Run(env.newKernels()) : freeRuns.removeLast();
+        final Run run = freeRuns.isEmpty() ? new Run(env.newKernels(), env.turns()) : freeRuns.removeLast();
         run.pipeline = pipeline;
         busyRuns.add(run);
         return run;

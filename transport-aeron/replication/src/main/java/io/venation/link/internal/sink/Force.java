@@ -1,9 +1,10 @@
 package io.venation.link.internal.sink;
 
 import io.venation.journal.FrameJournal;
+import io.venation.link.internal.Turns;
 import io.venation.link.internal.Worker;
 import java.io.IOException;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.agrona.LangUtil;
 
 /**
@@ -15,14 +16,19 @@ final class Force implements Runnable {
     private final FrameJournal journal;
     private final Worker worker;
 
-    /** Null if no force is pending. Its write publishes {@link #failure}. */
-    private volatile Thread requester;
+    private final Turns turns;
+    private final BooleanSupplier report;
+    /** Its write publishes {@link #failure}. */
+    private volatile boolean isPending;
 
     private Throwable failure;
 
-    Force(final FrameJournal journal, final Worker worker) {
+    /** Creates a force whose worker runs {@code report} for the thread of the sink, see {@link Turns#standIn}. */
+    Force(final FrameJournal journal, final Worker worker, final Turns turns, final BooleanSupplier report) {
         this.journal = journal;
         this.worker = worker;
+        this.turns = turns;
+        this.report = () -> failure == null && report.getAsBoolean();
     }
 
     /**
@@ -31,7 +37,7 @@ final class Force implements Runnable {
      * @throws IOException if the last force has failed.
      */
     void request(final long writtenEnd) throws IOException {
-        if (requester != null) {
+        if (isPending) {
             return;
         }
         if (failure != null) {
@@ -40,7 +46,7 @@ final class Force implements Runnable {
             LangUtil.rethrowUnchecked(thrown);
         }
         if (writtenEnd != journal.control().durable()) {
-            requester = Thread.currentThread();
+            isPending = true;
             worker.execute(this);
         }
     }
@@ -52,8 +58,8 @@ final class Force implements Runnable {
         } catch (final IOException | RuntimeException | Error e) {
             failure = e;
         }
-        final Thread waiting = requester;
-        requester = null;
-        LockSupport.unpark(waiting); // ends the sleep of its idle strategy
+        isPending = false;
+        turns.standIn(report);
+        journal.prepareSpace();
     }
 }

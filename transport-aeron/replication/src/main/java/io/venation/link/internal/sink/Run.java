@@ -6,9 +6,9 @@ import io.venation.hashing.FrameKernels;
 import io.venation.internal.DirectMemory;
 import io.venation.journal.FrameJournal;
 import io.venation.journal.JournalReader;
+import io.venation.link.internal.Turns;
 import io.venation.receipt.Suite;
 import io.venation.seal.FrameVerifier;
-import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -38,13 +38,14 @@ final class Run {
     private final UnsafeBuffer frames = DirectMemory.allocate(JournalReader.BATCH_LIMIT * STRIDE);
     private final long address = frames.addressOffset() + SealedFrameLayout.HEADER_LENGTH;
     private final FrameKernels kernels;
+    private final Turns turns;
     private Suite suite;
     private FrameJournal journal;
-    private Thread requester;
     private boolean isVerified = true;
     private volatile boolean isDone;
 
-    Run(final FrameKernels kernels) {
+    Run(final FrameKernels kernels, final Turns turns) {
+        this.turns = turns;
         this.kernels = kernels;
     }
 
@@ -61,7 +62,6 @@ final class Run {
         goodCount = 0;
         result = 0;
         failure = null;
-        requester = Thread.currentThread();
         isVerified = false;
         isDone = false;
     }
@@ -87,9 +87,8 @@ final class Run {
             failure = e;
         }
         journal.releaseThread();
-        final Thread waiting = requester;
         isDone = true;
-        LockSupport.unpark(waiting); // ends the sleep of its idle strategy
+        turns.wake();
     }
 
     boolean isDone() {

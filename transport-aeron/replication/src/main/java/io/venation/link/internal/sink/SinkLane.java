@@ -447,7 +447,7 @@ final class SinkLane extends Lane {
         watch = new StallWatch(source.entry(), firstSequence, sink.pathWatch.path(), stream::report);
         source.entry().met(channel().version(), failback.epochId());
         source.entry().alert(null);
-        stream.reported = firstSequence;
+        stream.lane = this;
         state = State.ACCEPTED;
         heard();
         if (!dialect().hasLanes()) {
@@ -578,6 +578,24 @@ final class SinkLane extends Lane {
         stream.requestForce();
     }
 
+    boolean isReported() {
+        return reportedNext == takenEnd();
+    }
+
+    /** Reports the end of a force, and starts the next one. Returns false if the lane needs a turn. */
+    boolean reportNow() {
+        try {
+            if (stream.heals() || !canSend()) {
+                return false;
+            }
+            report();
+            requestForce();
+            return !hasBacklog();
+        } catch (final IOException | SessionException _) { // the turn meets it again, and ends the lane
+            return false;
+        }
+    }
+
     private void report() {
         final long next = journal().control().copyDurable(digest);
         if (next >= 0) { // otherwise a force is changing the position
@@ -589,7 +607,6 @@ final class SinkLane extends Lane {
                     .wantsWatermark(LinkProtocol.flag(hasAskedForWatermark));
             send();
             reportedNext = next;
-            stream.reported = next;
             beatTimeNs = 0;
         }
     }
@@ -597,7 +614,7 @@ final class SinkLane extends Lane {
     @Override
     public void onEnd(final SessionException failure) {
         CloseHelper.quietCloseAll(consumers, repair, repeats);
-        stream.reported = -1;
+        stream.lane = null;
         if (failure != null && failure.getCause() instanceof RepeatedInput.MissingOriginalException) {
             stream.stopDeduplication();
         }

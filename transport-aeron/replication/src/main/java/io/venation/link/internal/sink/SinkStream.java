@@ -90,8 +90,8 @@ public final class SinkStream implements AutoCloseable {
     /** Not null if the journal must be opened again. */
     private volatile StoreException damage;
 
-    /** The last position that a connected source has been sent, or -1 without a lane. */
-    long reported = -1;
+    /** The lane that follows the source, or null. */
+    SinkLane lane;
 
     /** Whether the journal has frames that the source's later epoch lacks. */
     boolean needsRewind;
@@ -147,7 +147,7 @@ public final class SinkStream implements AutoCloseable {
         final Disk.Crew crew = disk.nextCrew();
         forcer = crew.forcer();
         pipeline = new Pipeline(env, directory, journal, disk, crew);
-        force = new Force(journal, forcer);
+        force = new Force(journal, forcer, env.turns(), () -> lane != null && lane.reportNow());
         signer = disk.signers.add(directory, journal.control(), this::report);
     }
 
@@ -275,7 +275,7 @@ public final class SinkStream implements AutoCloseable {
 
     /** Returns whether the source has been sent the position after all frames, or cannot be told. */
     public boolean isReported() {
-        return reported < 0 || reported == pipeline.takenEnd();
+        return lane == null || lane.isReported();
     }
 
     public boolean needsRewind() {

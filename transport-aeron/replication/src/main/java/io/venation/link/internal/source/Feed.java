@@ -8,6 +8,7 @@ import io.venation.codec.link.DurableDecoder;
 import io.venation.codec.session.FailureCode;
 import io.venation.codec.session.MessageHeaderDecoder;
 import io.venation.journal.JournalControl;
+import io.venation.journal.JournalReader;
 import io.venation.journal.PeerStatus;
 import io.venation.link.internal.peer.Follower;
 import io.venation.link.internal.peer.Peer;
@@ -20,6 +21,7 @@ import io.venation.link.internal.wire.StallWatch;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.session.SessionException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -99,6 +101,7 @@ final class Feed {
             confirm();
         }
         peer.entry().streaming(true);
+        stream.add(this);
         if (stream.signer() != null) {
             heads = new HeadExchange(lane, stream.directory, control, stream.signer(), source.env.keys(), sinkDurable);
         }
@@ -139,6 +142,7 @@ final class Feed {
         repair.peer(durable, isTrusted ? Long.MAX_VALUE : 0);
         stream.alone.onHeard(peer.name);
         confirm();
+        stream.timeCommits();
     }
 
     private boolean differsBefore(final long sequence) throws IOException {
@@ -187,16 +191,40 @@ final class Feed {
                     .watermark(watermark.announce(nowNs));
             lane.send();
         }
-        int work = 0;
-        if (comparison.takeOvers.send(lane, control)
-                && source.output().isFree()
-                && hasFrames()
-                && !repair.delays(sender.next())) {
-            work += sender.send(source.output(), sinkDurable);
-            source.goLast();
-        }
-        work += repair.doWork() + consumers.doWork();
+        final int work = sendFrames() + repair.doWork() + consumers.doWork();
         return heads == null ? work : work + heads.doWork(sinkDurable);
+    }
+
+    private int sendFrames() throws IOException {
+        if (!comparison.takeOvers.send(lane, control)
+                || !source.output().isFree()
+                || !hasFrames()
+                || repair.delays(sender.next())) {
+            return 0;
+        }
+        final int work = sender.send(source.output(), sinkDurable);
+        source.goLast();
+        return work;
+    }
+
+    /** Sends the new frames between two turns, if they are one batch. Returns false if the lane needs a turn. */
+    boolean sendNow() {
+        if (follower.isReplaced()
+                || watermark.isDue()
+                || control.durable() - sender.next() > JournalReader.BATCH_LIMIT) {
+            return false;
+        }
+        try {
+            if (sender.hasFrames()) {
+                comparison.requireStreamable();
+                sendFrames();
+            }
+            return !sender.hasFrames() && !source.output().hasRest();
+        } catch (final IOException
+                | UncheckedIOException
+                | SessionException _) { // the turn meets it again, and ends the lane
+            return false;
+        }
     }
 
     boolean hasAdvanced() {
@@ -234,6 +262,7 @@ final class Feed {
 
     void end(final SessionException failure) {
         CloseHelper.quietCloseAll(consumers, sender);
+        stream.remove(this);
         stream.peers.leave(follower);
         if (failure != null && failure.code() == FailureCode.FRAME_REJECTED) {
             stream.checkRejected(sinkDurable);

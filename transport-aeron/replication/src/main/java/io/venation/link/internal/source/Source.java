@@ -3,6 +3,7 @@ package io.venation.link.internal.source;
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
 import io.venation.link.internal.Environment;
+import io.venation.link.internal.Turns;
 import io.venation.link.internal.proof.Signers;
 import io.venation.link.internal.scrub.Scrub;
 import io.venation.link.internal.wire.Channel;
@@ -197,6 +198,10 @@ public final class Source implements ReportExchange.Reporter, AutoCloseable {
         sessions.removeIf(session -> session.channel().isEnded());
         sessions.add(new SourceSession(channel, env, streams, site == null ? this : site, log));
         return sessions.getLast();
+    }
+
+    public Turns turns() {
+        return env.turns();
     }
 
     public List<SourceStream> streams() {

@@ -19,6 +19,7 @@ import io.venation.journal.internal.Watermark;
 import io.venation.link.LinkSource;
 import io.venation.link.internal.Environment;
 import io.venation.link.internal.FileErrors;
+import io.venation.link.internal.Turns;
 import io.venation.link.internal.peer.Peer;
 import io.venation.link.internal.peer.Peers;
 import io.venation.link.internal.proof.HeadSigner;
@@ -40,6 +41,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.agrona.collections.ArrayUtil;
 
 /** One journal of a {@link LinkSource}, with the state that its sinks share. One thread: that of the source. */
 public final class SourceStream implements AutoCloseable {
@@ -66,6 +68,9 @@ public final class SourceStream implements AutoCloseable {
     /** All sites of the journal at the last check, also the unreachable ones. */
     private List<Peer> sites = List.of();
 
+    private volatile Feed[] feeds = {};
+    private Runnable onFollowed = () -> {};
+
     private final RefusedDatagrams refused = new RefusedDatagrams();
     private UnprovenReceipts unproven = new UnprovenReceipts();
     /** Null if the sessions use no keys. */
@@ -73,6 +78,9 @@ public final class SourceStream implements AutoCloseable {
 
     private long generation;
     private long checkedWritten;
+    /** The end of the frames whose commits are counted. */
+    private long timedEnd;
+
     private long countedEnd = -1;
     private long countedGeneration;
     private long messageCount = PeerStatus.UNKNOWN;
@@ -113,6 +121,7 @@ public final class SourceStream implements AutoCloseable {
         peers.list().forEach(peer -> peer.entry().streaming(false));
 
         generation = control.generation();
+        timedEnd = control.written();
         signer = signers.add(directory, control, log);
     }
 
@@ -158,6 +167,7 @@ public final class SourceStream implements AutoCloseable {
         if (control.generation() != generation) {
             generation = control.generation();
             unproven = new UnprovenReceipts();
+            timedEnd = 0;
             signers.remove(signer);
             signer = signers.add(directory, control, log);
         }
@@ -250,6 +260,47 @@ public final class SourceStream implements AutoCloseable {
             }
         }
         return frames.toByteArray();
+    }
+
+    void add(final Feed feed) {
+        feeds = ArrayUtil.add(feeds, feed);
+        onFollowed.run();
+    }
+
+    void remove(final Feed feed) {
+        feeds = ArrayUtil.remove(feeds, feed);
+    }
+
+    /** Counts the commits that a report has completed. A writer that requires no site is measured as one that requires one. */
+    void timeCommits() {
+        final SiteState state = control.state();
+        final long end = control.replicated(Math.max(1, state.requiredSites));
+        if (!state.role().isCopy() && end > timedEnd) {
+            control.timeCommits(
+                    Math.max(timedEnd, state.epoch().sequence()),
+                    end,
+                    env.epochClock().time());
+            timedEnd = end;
+        }
+    }
+
+    /** Sets the action for each sink that begins to get frames. */
+    public void onFollowed(final Runnable action) {
+        onFollowed = action;
+    }
+
+    /** Returns whether a sink gets the frames. Any thread. */
+    public boolean isFollowed() {
+        return feeds.length > 0;
+    }
+
+    /** Sends the new frames to all sinks, as a step for {@link Turns#standIn}. */
+    public boolean sendNow() {
+        boolean isDone = true;
+        for (final Feed feed : feeds) {
+            isDone &= loss == null && feed.sendNow();
+        }
+        return isDone;
     }
 
     void requireInPlace() {

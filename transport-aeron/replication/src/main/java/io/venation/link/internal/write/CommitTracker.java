@@ -1,5 +1,6 @@
 package io.venation.link.internal.write;
 
+import io.venation.internal.Timers;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.SiteState;
 import io.venation.link.Acknowledgement;
@@ -8,6 +9,8 @@ import io.venation.message.internal.StreamEnd;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 
 /** Decides which messages of one writer are written, durable and acknowledged. Any thread. Allocates nothing after construction. */
 public final class CommitTracker {
@@ -31,6 +34,13 @@ public final class CommitTracker {
     private final boolean countsFrames;
     private final Level durable;
     private final Level acknowledged;
+    private final Waiters waiters = new Waiters();
+    /** Whether a waiting thread watches the other sites. It wakes the others. */
+    private final AtomicBoolean isWatched = new AtomicBoolean();
+
+    /** The end of the frames that have a mark. */
+    private volatile long marked;
+
     private volatile long written;
     private volatile boolean isClosed;
 
@@ -51,16 +61,20 @@ public final class CommitTracker {
         epochId = control.state().epoch().id();
         countsFrames = search == null;
         durable = new Level(end);
-        acknowledged = new Level(countsFrames ? end : search.endBefore(Math.min(end.sequence(), safeSequence())));
+        acknowledged = new Level(countsFrames ? end : search.endBefore(Math.min(end.sequence(), safeOf(reached()))));
         onWritten(end.sequence(), 0, end.number(), end.position());
     }
 
-    private long safeSequence() {
+    private long safeOf(final long reached) {
+        return acknowledgement instanceof Acknowledgement.Replicated ? Math.min(control.durable(), reached) : reached;
+    }
+
+    /** Returns the position that the acknowledgement names. */
+    private long reached() {
         return switch (acknowledgement) {
             case Acknowledgement.Written _ -> control.written();
             case Acknowledgement.Durable _ -> control.durable();
-            case Acknowledgement.Replicated(int sites) ->
-                Math.min(control.durable(), control.replicated(sites, epochId));
+            case Acknowledgement.Replicated(int sites) -> control.replicated(sites, epochId);
         };
     }
 
@@ -69,6 +83,7 @@ public final class CommitTracker {
         written = count;
         durable.add(sequence, ticket, count, position);
         acknowledged.add(sequence, ticket, count, position);
+        marked = sequence;
         if (acknowledgement instanceof Acknowledgement.Written) {
             signal();
         }
@@ -88,16 +103,23 @@ public final class CommitTracker {
         return state.role().fence() == null && state.epoch().id().equals(epochId);
     }
 
-    private synchronized Level current() {
-        if (!isClosed) {
-            acknowledged.advance(safeSequence());
-        }
+    private Level current() {
+        advance();
         return acknowledged;
     }
 
-    private synchronized void signal() {
-        current();
-        notifyAll();
+    /** Returns the position that it has {@linkplain #reached read}, or 0 after the close. */
+    private synchronized long advance() {
+        if (isClosed) {
+            return 0;
+        }
+        final long reached = reached();
+        acknowledged.advance(safeOf(reached));
+        return reached;
+    }
+
+    private void signal() {
+        waiters.wakeUpTo(current().ticket);
     }
 
     /** Returns the number of the first message that is not in the journal. */
@@ -145,34 +167,78 @@ public final class CommitTracker {
     /** Waits while an offer is pending, at most for a time. */
     public Outcome await(final long ticket, final long timeoutNs) throws InterruptedException {
         final long startNs = System.nanoTime();
-        for (long ns = 0; ns < timeoutNs && outcome(ticket) == Outcome.PENDING; ns = System.nanoTime() - startNs) {
-            if (Thread.interrupted()) {
-                throw new InterruptedException();
-            } else if (acknowledgement instanceof Acknowledgement.Replicated(int sites)) {
-                final long pauseNs = Math.clamp(ns / PAUSE_DIVISOR, SHORTEST_PAUSE_NS, LONGEST_PAUSE_NS);
-                awaitSites(sites, ticket, Math.min(pauseNs, timeoutNs - ns));
-            } else if (countsFrames) { // the application runs the commits
-                control.awaitReadable(ticket - 1, timeoutNs - ns);
-            } else {
-                synchronized (this) {
-                    TimeUnit.NANOSECONDS.timedWait(this, outcome(ticket) == Outcome.PENDING ? timeoutNs - ns : 0);
+        if (ticket < 0 || !isPending(ticket)) {
+            return outcome(ticket);
+        }
+        waiters.add(ticket);
+        try {
+            for (long ns = 0; ns < timeoutNs && isPending(ticket); ns = System.nanoTime() - startNs) {
+                if (Thread.interrupted()) {
+                    throw new InterruptedException();
+                }
+                if (mustWatch() && isWatched.compareAndSet(false, true)) {
+                    watch(ticket, startNs, timeoutNs);
+                } else {
+                    LockSupport.parkNanos(timeoutNs - ns);
                 }
             }
+        } finally {
+            leave(ticket);
         }
         return outcome(ticket);
     }
 
-    /** The source can be another process. */
-    private void awaitSites(final int siteCount, final long ticket, final long pauseNs) {
+    private boolean isPending(final long ticket) {
+        return ticket > acknowledged.ticket && !isClosed;
+    }
+
+    /** The source can be another process, and the application runs the commits of a byte stream. So neither calls this object. */
+    private boolean mustWatch() {
+        return countsFrames || acknowledgement instanceof Acknowledgement.Replicated;
+    }
+
+    /** The last thread to leave passes the watch on. */
+    private void leave(final long ticket) {
+        if (ticket > acknowledged.ticket) {
+            waiters.remove(ticket);
+        }
+        if (!isWatched.get()) {
+            waiters.wakeUpTo(acknowledged.ticket);
+            if (mustWatch()) {
+                waiters.wakeLast();
+            }
+        }
+    }
+
+    /** Follows the control file for all threads, until the wait of this one is over. */
+    private void watch(final long ticket, final long startNs, final long timeoutNs) {
         try {
-            final long replicated = control.replicated(siteCount, epochId);
-            if (outcome(ticket) == Outcome.PENDING) {
-                control.awaitReplicated(siteCount, replicated, pauseNs);
+            while (true) {
+                final long markedEnd = marked; // first, because frames can be safe before they have their mark
+                final long reached = advance();
+                final long ns = System.nanoTime() - startNs;
+                waiters.wakeUpTo(acknowledged.ticket);
+                if (!isPending(ticket)
+                        || ns >= timeoutNs
+                        || Thread.currentThread().isInterrupted()) {
+                    return;
+                }
+                final long pauseNs = Math.min(
+                        Timers.ns(Math.clamp(ns / PAUSE_DIVISOR, SHORTEST_PAUSE_NS, LONGEST_PAUSE_NS)), timeoutNs - ns);
+                if (!countsFrames && reached > markedEnd) {
+                    LockSupport.parkNanos(Math.min(pauseNs, SHORTEST_PAUSE_NS));
+                } else if (acknowledgement instanceof Acknowledgement.Replicated(int sites)) {
+                    control.awaitReplicated(sites, reached, pauseNs);
+                } else {
+                    control.awaitReadable(reached, pauseNs);
+                }
             }
         } catch (final IllegalStateException e) {
             if (!isClosed) { // otherwise another thread has unmapped the file
                 throw e;
             }
+        } finally {
+            isWatched.set(false);
         }
     }
 
@@ -182,7 +248,7 @@ public final class CommitTracker {
             current();
         } finally { // the control file can be truncated
             isClosed = true;
-            notifyAll();
+            waiters.wakeUpTo(Long.MAX_VALUE);
         }
     }
 

@@ -54,6 +54,7 @@ public final class JournalOutlet implements FrameOutlet {
             count = MessageLayout.nextNumber(last);
             position = MessageLayout.position(last);
         }
+        journal.releaseThread(); // the sender lets any thread append
         state = Math.min(0, result);
         if (result < 0) {
             retryNs = clock.nanoTime() + RETRY_NS;

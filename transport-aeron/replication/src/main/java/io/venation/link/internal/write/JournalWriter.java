@@ -105,6 +105,11 @@ public final class JournalWriter implements AutoCloseable {
         tracker.onCommit(commit.isStopped());
     }
 
+    /** Runs an action as soon as new frames are durable. */
+    void onDurable(final Runnable action) {
+        commit.onDurable(action);
+    }
+
     /** Returns whether the writer has released the journal, because it has lost its role or a file. */
     public boolean isStopped() {
         return commit.isStopped();

@@ -4,9 +4,11 @@ import static io.venation.link.internal.write.CommitTracker.Outcome.ACKNOWLEDGED
 import static io.venation.link.internal.write.CommitTracker.Outcome.PENDING;
 import static io.venation.link.internal.write.CommitTracker.Outcome.UNKNOWN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.hashing.Kernels;
+import io.venation.internal.Timers;
 import io.venation.journal.JournalControl;
 import io.venation.journal.PeerStatus;
 import io.venation.journal.Retention;
@@ -23,14 +25,23 @@ import io.venation.message.internal.MessageSender;
 import io.venation.message.internal.SendingThread;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the stages of a writer with replicated=1 one at a time. Each frame has two messages. */
@@ -175,6 +186,40 @@ final class CommitTrackerTest {
         assertEquals(PENDING, tracker.outcome(4, true, control.state(), 2));
         confirm(2);
         assertEquals(4, tracker.acknowledgedCount());
+    }
+
+    /** The thread that watches the control file leaves first, last, or in between. */
+    @Test
+    @Timeout(60)
+    void shouldWakeEachWaitingThreadForItsOwnTicket() throws Exception {
+        final Random random = new Random(1);
+        Timers.prolong(TimeUnit.HOURS.toNanos(1));
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            for (int round = 0; round < 10; round++) {
+                final List<FutureTask<Outcome>> waits = new ArrayList<>();
+                for (int i = 0; i < 40; i++) {
+                    write(1);
+                    final long own = ticket;
+                    waits.add(new FutureTask<>(() -> tracker.await(own, Long.MAX_VALUE)));
+                }
+                writer.commit();
+                final long last = ticket;
+                final Future<Outcome> impatient = threads.submit(() -> tracker.await(last, 1_000_000));
+                final List<FutureTask<Outcome>> starts = new ArrayList<>(waits);
+                Collections.shuffle(starts, random);
+                starts.forEach(wait -> Thread.ofPlatform().daemon().start(wait));
+                assertEquals(PENDING, impatient.get());
+                for (int i = 0; i < waits.size(); i++) {
+                    assertFalse(waits.get(i).isDone());
+                    (random.nextBoolean() ? site : control.peer("c"))
+                            .confirm(
+                                    40L * round + i + 1, control.state().epoch().id(), 1);
+                    assertEquals(ACKNOWLEDGED, waits.get(i).get());
+                }
+            }
+        } finally {
+            Timers.prolong(0);
+        }
     }
 
     @Test

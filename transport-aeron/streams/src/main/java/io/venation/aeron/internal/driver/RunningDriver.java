@@ -4,10 +4,12 @@ import io.aeron.Aeron;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.exceptions.StorageSpaceException;
 import io.venation.aeron.ChannelNodes;
 import io.venation.aeron.internal.AeronClients;
 import io.venation.aeron.internal.idle.DriverIdleStrategy;
+import io.venation.aeron.internal.idle.DriverTurns;
 import io.venation.aeron.internal.idle.LineLoad;
 import io.venation.aeron.internal.idle.NodeSleep;
 import io.venation.aeron.internal.idle.SocketWait;
@@ -28,7 +30,9 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.SystemUtil;
+import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
@@ -55,12 +59,15 @@ public final class RunningDriver implements AutoCloseable {
     /** In the order of closing. */
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
 
-    private final SocketWait wait;
     private final NodeSleep nodeSleep;
     private final NetworkPaths paths;
     private final Path directory;
     private final NanoClock nanoClock;
     private final EpochClock epochClock;
+    /** Sender, receiver and conductor of a driver with one thread. It is set before that thread starts. */
+    private Agent shared;
+    /** Of a thread that receives beside other threads of the driver. */
+    private long receivedBytes;
 
     public RunningDriver(final DriverSettings settings, final NodeSleep nodeSleep) throws IOException {
         this.settings = settings;
@@ -78,16 +85,14 @@ public final class RunningDriver implements AutoCloseable {
         try {
             final ChannelNodes nodes = settings.nodes();
             final long freeBytes = Files.getFileStore(directory.getParent()).getUsableSpace();
-            wait = own(new SocketWait());
-            paths = own(new NetworkPaths(directory.toString(), nanoClock, wait::wake));
+            final DriverTurns turns = new DriverTurns(own(new SocketWait()));
+            paths = own(new NetworkPaths(directory.toString(), nanoClock, turns::wake));
             pacing = new SendPacing(settings.options(), settings.keys(), nodes, paths);
             final ReceiveMemory memory = new ReceiveMemory(
                     ReceiveMemory.within(settings.limits(), freeBytes), AeronClients.LINGER_NS, nanoClock);
             guard = new ReceiveGuard(memory, settings.keys(), nodes, paths, nanoClock);
-            load = new LineLoad(wait::wake, System::nanoTime);
-            if (settings.plane() != null) {
-                load.expectSilentStreams();
-            }
+            load = new LineLoad(turns, System::nanoTime);
+            own(load.publish(directory.toString()));
             final IdleStrategy sleep = load.newServiceStrategy(
                     TimeUnit.MILLISECONDS.toNanos(nodes == null ? AeronClients.SLEEP_MS : NODE_SLEEP_MS));
             final MediaDriver driver =
@@ -96,6 +101,9 @@ public final class RunningDriver implements AutoCloseable {
                 named.onStarted();
             }
             aeron = connect(driver, sleep);
+            if (settings.plane() != null) {
+                load.expectSilentStreams(driver.context().countersManager());
+            }
             if (nodes == null) { // the thread of a node's driver has no turns for them
                 paths.publish();
             }
@@ -153,12 +161,19 @@ public final class RunningDriver implements AutoCloseable {
             return context.asyncExecutorEnabled(false);
         }
         if (settings.threadingMode() == ThreadingMode.SHARED) {
-            return context.sharedIdleStrategy(
-                    new WorkingIdleStrategy(this::runPaths, new DriverIdleStrategy(guard, load, wait, context, idle)));
+            return context.sharedThreadFactory(runner -> {
+                        shared = ((AgentRunner) runner).agent();
+                        return new Thread(runner);
+                    })
+                    .sharedIdleStrategy(new WorkingIdleStrategy(
+                            this::runPaths,
+                            new DriverIdleStrategy(guard, load, context, () -> runShared(context), idle)));
         }
-        return context.sharedNetworkIdleStrategy(new WorkingIdleStrategy(this::runPaths, DriverIdleStrategy.of(idle)))
+        return context.sharedNetworkIdleStrategy(new WorkingIdleStrategy(
+                        () -> runPaths() + signalArrivals(context), DriverIdleStrategy.of(idle)))
                 .senderIdleStrategy(new WorkingIdleStrategy(pacing.answers()::poll, DriverIdleStrategy.of(idle)))
-                .receiverIdleStrategy(new WorkingIdleStrategy(paths::onReceiverTurn, DriverIdleStrategy.of(idle)));
+                .receiverIdleStrategy(new WorkingIdleStrategy(
+                        () -> paths.onReceiverTurn() + signalArrivals(context), DriverIdleStrategy.of(idle)));
     }
 
     private MediaDriver.Context forNode(final MediaDriver.Context context, final ChannelNodes nodes) {
@@ -170,6 +185,27 @@ public final class RunningDriver implements AutoCloseable {
                 .nameResolver(new NodeResolver(nodes))
                 .senderPortManager(new NodePorts(true, nodes.source(), nodeSleep))
                 .receiverPortManager(new NodePorts(false, nodes.source(), nodeSleep));
+    }
+
+    /** Runs a turn in another thread than the driver's, with the same handling of errors. */
+    private int runShared(final MediaDriver.Context context) {
+        try {
+            return shared.doWork() + runPaths();
+        } catch (final Exception e) {
+            context.countedErrorHandler().onError(e);
+            return 0;
+        }
+    }
+
+    private int signalArrivals(final MediaDriver.Context context) {
+        final long before = receivedBytes;
+        receivedBytes = context.systemCounters()
+                .get(SystemCounterDescriptor.BYTES_RECEIVED)
+                .getPlain();
+        if (receivedBytes != before) {
+            load.onReceived();
+        }
+        return 0;
     }
 
     private int runPaths() {

@@ -1,24 +1,30 @@
 package io.venation.aeron.internal.idle;
 
+import io.aeron.Aeron;
+import io.aeron.ExclusivePublication;
+import io.aeron.Subscription;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.status.CountersReader;
 
 /**
  * Decides how the threads of a process wait. In a virtual machine, a thread that wakes every 200 µs can take a tenth of a core.
  *
  * <ul>
- *   <li>Under a <b>light</b> load, the driver and the agents of sessions wake each other, so a message waits for no timer. Their timers only
- *       serve events without a signal, and double while there is no work.
+ *   <li>Under a <b>light</b> load, the agents of sessions run the driver themselves ({@link DriverTurns}), so a message waits for no timer.
+ *       The timers only serve events without a signal, and double while there is no work.
  *   <li>Under a <b>heavy</b> load, they sleep for a fixed time, so that each turn finds a batch. That time is five times as long for
  *       <b>bulk</b> data on long lines, whose delay it hardly changes.
  *   <li>Aeron's client and executor only open and close streams. They sleep long, except after a command or a new stream.
  * </ul>
  *
- * <p>The driver's thread updates the load. Without that, all threads sleep for their usual time. Any thread can sleep.
+ * <p>The thread that runs the driver updates the load. Without that, all threads sleep for their usual time. Any thread can sleep.
  */
 public final class LineLoad {
     static final long LONGEST_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(8);
@@ -29,6 +35,8 @@ public final class LineLoad {
     private static final long LONG_ROUND_TRIP_NS = TimeUnit.MILLISECONDS.toNanos(20);
     /** 20 Mbit/s, in bytes per nanosecond. */
     private static final double HEAVY_RATE = 0.0025;
+    /** 100 Mbit/s. On a short line, the sleeps of a heavy load would be much of the delay. */
+    private static final double SHORT_HEAVY_RATE = 0.0125;
     /** 20,000 frames or messages in a second. Streams in shared memory pass no socket. */
     private static final double HEAVY_WORK_RATE = 0.000_02;
     /** 1 Gbit/s fills half of a socket buffer of the default size in a millisecond. */
@@ -37,7 +45,10 @@ public final class LineLoad {
     /** Further threads of a kind wake only by their timers. */
     private static final int THREAD_LIMIT = 8;
 
-    private final Runnable wakeDriver;
+    /** By the directory of the driver. */
+    private static final Map<String, LineLoad> DRIVERS = new ConcurrentHashMap<>();
+
+    private final DriverTurns turns;
     private final NanoClock clock;
     private final Sleepers agents = new Sleepers();
     private final Sleepers services = new Sleepers();
@@ -46,6 +57,9 @@ public final class LineLoad {
 
     /** Whether {@link #newAgentStrategy} was called. Only its agents wake the driver. */
     private volatile boolean hasAgents;
+
+    /** Null if the driver has only the streams of agents. */
+    private volatile SilentStreams silent;
 
     private volatile boolean hasSilentStreams;
     private volatile boolean isLight;
@@ -60,10 +74,25 @@ public final class LineLoad {
     private long periodStartNs;
     private long periodStartBytes;
 
-    public LineLoad(final Runnable wakeDriver, final NanoClock clock) {
-        this.wakeDriver = wakeDriver;
+    public LineLoad(final DriverTurns turns, final NanoClock clock) {
+        this.turns = turns;
         this.clock = clock;
         workNs = clock.nanoTime();
+    }
+
+    /** Returns the load of a client's driver, or null if that runs in another process. */
+    public static LineLoad of(final Aeron aeron) {
+        return DRIVERS.get(aeron.context().aeronDirectoryName());
+    }
+
+    /** Lets {@link #of} find this load, until the result is closed. */
+    public AutoCloseable publish(final String directory) {
+        DRIVERS.put(directory, this);
+        return () -> DRIVERS.remove(directory, this);
+    }
+
+    DriverTurns turns() {
+        return turns;
     }
 
     /** Lets timers grow beyond the usual time. */
@@ -71,9 +100,31 @@ public final class LineLoad {
         mayRest = true;
     }
 
-    /** Notes that the driver also carries an application's streams. They do not wake it, so the load is never light. */
-    public void expectSilentStreams() {
-        hasSilentStreams = true;
+    /** Notes that an application can open streams of its own. While it has any, the driver's thread keeps its usual timer. */
+    public void expectSilentStreams(final CountersReader counters) {
+        silent = new SilentStreams(counters);
+    }
+
+    /** Notes that the calling thread has opened a publication of a session, and returns it. */
+    public static ExclusivePublication ofSession(final Aeron aeron, final ExclusivePublication publication) {
+        final LineLoad load = of(aeron);
+        if (load != null && load.silent != null && load.agents.contains(Sleeper.current())) {
+            load.silent.exempt(publication.registrationId());
+        }
+        return publication;
+    }
+
+    /** Does the same for a subscription. A session without an agent also has a publication. */
+    public static Subscription ofSession(final Aeron aeron, final Subscription subscription) {
+        final LineLoad load = of(aeron);
+        if (load != null && load.silent != null) {
+            load.silent.exempt(subscription);
+        }
+        return subscription;
+    }
+
+    boolean hasSilentStreams() {
+        return hasSilentStreams;
     }
 
     /** Returns whether {@link #update} should be called. */
@@ -91,22 +142,26 @@ public final class LineLoad {
         final double elapsedNs = (double) (nowNs - periodStartNs);
         final double rate = (totalBytes - periodStartBytes) / elapsedNs;
         isBulk = roundTripNs >= LONG_ROUND_TRIP_NS && rate >= HEAVY_RATE && rate <= HIGHEST_BULK_RATE;
+        final boolean wasLight = isLight;
         isLight = workCount.getAndSet(0) / elapsedNs < HEAVY_WORK_RATE
-                && rate < HEAVY_RATE
-                && hasAgents
-                && !hasSilentStreams;
+                && rate < (roundTripNs < LONG_ROUND_TRIP_NS ? SHORT_HEAVY_RATE : HEAVY_RATE)
+                && hasAgents;
+        if (silent != null && isLight && (isChanging || hasSilentStreams || !wasLight)) {
+            hasSilentStreams = silent.exist();
+        }
         isChanging &= nowNs - changeNs < PERIOD_NS;
         periodStartNs = nowNs;
         periodStartBytes = totalBytes;
     }
 
     /** Notes that a stream opens or closes. That takes steps of several threads, which do not wake each other. */
-    void onChange(final long nowNs) {
+    public void onChange(final long nowNs) {
         changeNs = nowNs;
         if (!isChanging) {
             isChanging = true;
-            services.wake();
-            agents.wake();
+            services.wake(null);
+            agents.wake(null);
+            turns.wake();
         }
     }
 
@@ -114,8 +169,8 @@ public final class LineLoad {
         return isLight;
     }
 
-    /** Returns whether the driver can sleep until a datagram arrives or an agent wakes it. */
-    boolean isSignalled() {
+    /** Returns whether the threads can sleep until a datagram arrives or another thread wakes them. */
+    public boolean isSignalled() {
         return isLight && !isChanging;
     }
 
@@ -127,7 +182,24 @@ public final class LineLoad {
     /** Notes that the driver may have made work for the agents. */
     void wakeAgents() {
         if (isLight) {
-            agents.wake();
+            agents.wake(null);
+        }
+    }
+
+    /** Wakes the agents after a thread that only receives has had work. Its profile puts the delay before the processor time. */
+    public void onReceived() {
+        agents.wake(null);
+    }
+
+    /** Notes that the calling thread has done work of an agent, and sends what it has offered. The agent itself sleeps on. */
+    public void onWork(final int count, final Sleeper agent) {
+        workCount.getAndAdd(Math.min(count, Short.MAX_VALUE));
+        workNs = clock.nanoTime();
+        if (isSignalled()) {
+            turns.send();
+        }
+        if (isLight) {
+            agents.wake(agent); // streams in shared memory pass no driver
         }
     }
 
@@ -136,6 +208,11 @@ public final class LineLoad {
         if (mayRest && isSignalled()) {
             return Math.max(usualNs, Math.min(clock.nanoTime() - workNs, LONGEST_SLEEP_NS));
         }
+        return batchNs(usualNs);
+    }
+
+    /** Does the same for a thread that gets no signals. */
+    long batchNs(final long usualNs) {
         return isBulk ? BULK_SLEEP_FACTOR * usualNs : usualNs;
     }
 
@@ -144,7 +221,9 @@ public final class LineLoad {
         return new Sleep() {
             @Override
             public void idle() {
-                services.park(isChanging ? usualNs : Math.max(usualNs, LONGEST_SLEEP_NS));
+                if (!services.add(Sleeper.current())) {
+                    LockSupport.parkNanos(isChanging ? usualNs : Math.max(usualNs, LONGEST_SLEEP_NS));
+                }
             }
 
             @Override
@@ -158,15 +237,21 @@ public final class LineLoad {
         return new Sleep() {
             @Override
             public void idle() {
-                agents.park(sleepNs(usualNs));
+                final Sleeper own = Sleeper.current();
+                if (agents.add(own)) {
+                    return;
+                }
+                if (isSignalled()) {
+                    turns.awaitDatagram(own, sleepNs(usualNs));
+                } else {
+                    own.park(batchNs(usualNs));
+                }
             }
 
             @Override
             void onWork(final int count) {
-                workCount.getAndAdd(Math.min(count, Short.MAX_VALUE));
-                workNs = clock.nanoTime();
-                wakeDriver.run();
-                wakeAgents();
+                agents.add(Sleeper.current());
+                LineLoad.this.onWork(count, null);
             }
         };
     }
@@ -189,18 +274,13 @@ public final class LineLoad {
 
     /** Contains the threads that have slept. A running thread keeps its wake-up for the next sleep, so none is lost. */
     private static final class Sleepers {
-        private final AtomicReferenceArray<Thread> threads = new AtomicReferenceArray<>(THREAD_LIMIT);
+        private final AtomicReferenceArray<Sleeper> threads = new AtomicReferenceArray<>(THREAD_LIMIT);
 
-        void park(final long sleepNs) {
-            if (!add(Thread.currentThread())) { // a new thread can have missed a wake-up
-                LockSupport.parkNanos(sleepNs);
-            }
-        }
-
-        private boolean add(final Thread own) {
+        /** Returns true for a new thread. It can have missed a wake-up, so it must take another turn. */
+        boolean add(final Sleeper own) {
             int free = -1;
             for (int i = 0; i < THREAD_LIMIT; i++) {
-                final Thread thread = threads.get(i);
+                final Sleeper thread = threads.get(i);
                 if (own.equals(thread)) {
                     return false;
                 }
@@ -212,11 +292,22 @@ public final class LineLoad {
             return free >= 0;
         }
 
-        void wake() {
+        boolean contains(final Sleeper own) {
             for (int i = 0; i < THREAD_LIMIT; i++) {
-                final Thread thread = threads.get(i);
-                if (thread != null && !thread.equals(Thread.currentThread())) {
-                    LockSupport.unpark(thread);
+                if (own.equals(threads.get(i))) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /** Wakes all except the calling thread and one more, which can be null. */
+        void wake(final Sleeper spared) {
+            final Sleeper own = Sleeper.current();
+            for (int i = 0; i < THREAD_LIMIT; i++) {
+                final Sleeper thread = threads.get(i);
+                if (thread != null && !thread.equals(own) && !thread.equals(spared)) {
+                    thread.wake();
                 }
             }
         }

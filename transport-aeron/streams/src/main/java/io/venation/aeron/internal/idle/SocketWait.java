@@ -3,20 +3,18 @@ package io.venation.aeron.internal.idle;
 import io.aeron.driver.MediaDriver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.CloseHelper;
 
-/** Lets a driver with one thread sleep until a datagram arrives, or another thread has given it work. Allocates nothing. */
+/** Lets one thread at a time sleep until a datagram arrives at a socket of a driver. Allocates nothing. */
 public final class SocketWait implements AutoCloseable {
-    private static final int RUNNING = 0;
-    private static final int WOKEN = 1;
-    private static final int SLEEPING = 2;
-
     private final Selector sockets;
-    private final AtomicInteger state = new AtomicInteger(RUNNING);
+    private final AtomicBoolean isTaken = new AtomicBoolean();
+    private volatile boolean isReleasing;
 
     public SocketWait() throws IOException {
         sockets = Selector.open();
@@ -49,32 +47,48 @@ public final class SocketWait implements AutoCloseable {
     /** Frees the ports of a driver's closed sockets, which its selector would keep until the next sleep. */
     public static void release(final MediaDriver.Context context) {
         if (WorkingIdleStrategy.unwrap(context.sharedIdleStrategy()) instanceof final DriverIdleStrategy driver) {
-            try {
-                driver.socketWait().sockets.selectNow(_ -> {});
-            } catch (final IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            driver.socketWait().release();
         }
     }
 
-    /** Sleeps, unless {@link #wake} was called since the last sleep. The driver's thread calls this method. */
-    void await(final long timeoutMs) {
+    private void release() {
+        isReleasing = true;
         try {
-            if (state.compareAndSet(RUNNING, SLEEPING)) {
-                sockets.select(_ -> {}, timeoutMs);
-            }
+            sockets.wakeup(); // a sleeping thread holds the lock of the selector
+            sockets.selectNow(_ -> {});
+            sockets.wakeup(); // that can have taken the wake-up of a thread which was about to sleep
         } catch (final IOException e) {
             throw new UncheckedIOException(e);
         } finally {
-            state.getAndSet(RUNNING); // the next turn sees the work of all threads that have called wake
+            isReleasing = false;
         }
     }
 
-    /** Ends the current sleep, or prevents the next one. Any thread. */
-    public void wake() {
-        if (state.getAndSet(WOKEN) == SLEEPING) {
-            sockets.wakeup();
+    /** Returns whether a thread waits for the sockets. */
+    boolean isTaken() {
+        return isTaken.get();
+    }
+
+    /** Ends the sleep of that thread. */
+    void wake() {
+        sockets.wakeup();
+    }
+
+    /** Sleeps, and returns whether a datagram has ended that. If another thread waits for the sockets, this one only parks. */
+    boolean await(final Sleeper sleeper, final long timeoutNs) {
+        if (!isReleasing && sockets.isOpen() && isTaken.compareAndSet(false, true)) {
+            try {
+                return sleeper.select(sockets, timeoutNs);
+            } catch (final ClosedSelectorException _) {
+                return false;
+            } catch (final IOException e) {
+                throw new UncheckedIOException(e);
+            } finally {
+                isTaken.set(false);
+            }
         }
+        sleeper.park(timeoutNs);
+        return false;
     }
 
     /** Call this method after the driver has ended. */

@@ -46,7 +46,8 @@ final class DriverIdleStrategyTest {
         clock.update(TimeUnit.SECONDS.toNanos(1));
         final MediaDriver.Context context =
                 new MediaDriver.Context().systemCounters(counters).senderCachedNanoClock(clock);
-        final LineLoad load = new LineLoad(() -> {}, clock);
+        final SocketWait wait = new SocketWait();
+        final LineLoad load = new LineLoad(new DriverTurns(wait), clock);
         final IdleStrategy sleep = load.newAgentStrategy(TimeUnit.HOURS.toNanos(1));
         load.update(0, 0, clock.nanoTime());
         load.onChange(clock.nanoTime()); // otherwise the first turn would wake the agent for a new stream
@@ -61,10 +62,10 @@ final class DriverIdleStrategyTest {
         });
         isRegistered.await();
 
-        try (SocketWait wait = new SocketWait()) {
+        try (wait) {
             hasArrived.set(true);
             counters.get(SystemCounterDescriptor.BYTES_RECEIVED).getAndAdd(100);
-            new DriverIdleStrategy(new OnePath(), load, wait, context, Profile.Idle.SLEEP).idle(0);
+            new DriverIdleStrategy(new OnePath(), load, context, () -> 0, Profile.Idle.SLEEP).idle(0);
         }
 
         assertTrue(agent.join(Duration.ofSeconds(30)));

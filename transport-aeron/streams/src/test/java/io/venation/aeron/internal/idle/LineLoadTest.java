@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.venation.transfer.Turns;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.IdleStrategy;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,8 +22,25 @@ final class LineLoadTest {
     private static final long HOUR_NS = TimeUnit.HOURS.toNanos(1);
 
     private final CachedNanoClock clock = new CachedNanoClock();
-    private int driverWakeCount;
-    private final LineLoad load = new LineLoad(() -> driverWakeCount++, clock);
+    private final SocketWait sockets = new SocketWait();
+    private final LineLoad load = new LineLoad(new DriverTurns(sockets), clock);
+
+    LineLoadTest() throws IOException {}
+
+    @AfterEach
+    void close() {
+        sockets.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 80, true", "50, 80, false", "50, 1, true", "150, 1, false"})
+    void shouldKeepTheSignalsLongerOnAShortLine(
+            final long megabits, final long roundTripMs, final boolean isSignalled) {
+        load.newAgentStrategy(200_000);
+        load.update(0, 0, SECOND_NS);
+        load.update(megabits * 125_000, TimeUnit.MILLISECONDS.toNanos(roundTripMs), 2 * SECOND_NS);
+        assertEquals(isSignalled, load.isSignalled());
+    }
 
     /** A slow stream and a short line must keep their latency, and a fast line would overflow the socket buffer. */
     @ParameterizedTest
@@ -66,7 +85,6 @@ final class LineLoadTest {
         clock.advance(HOUR_NS);
         assertEquals(LineLoad.LONGEST_SLEEP_NS, load.sleepNs(200_000));
         agent.idle(1);
-        assertEquals(1, driverWakeCount);
         assertEquals(200_000, load.sleepNs(200_000));
         clock.advance(HOUR_NS);
         load.onData();
@@ -83,7 +101,7 @@ final class LineLoadTest {
             idle.idle(); // the first call does not sleep
             idle.idle();
         });
-        Turns.until(() -> sleeper.getState() == Thread.State.TIMED_WAITING);
+        Turns.until(() -> sockets.isTaken() || sleeper.getState() == Thread.State.TIMED_WAITING);
         switch (signal) {
             case "driver" -> load.wakeAgents();
             case "agent" -> agent.idle(1);

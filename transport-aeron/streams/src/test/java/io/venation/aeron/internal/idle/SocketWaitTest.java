@@ -1,6 +1,7 @@
 package io.venation.aeron.internal.idle;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
@@ -14,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 final class SocketWaitTest {
-    private static final long HOUR_MS = TimeUnit.HOURS.toMillis(1);
+    private static final long HOUR_NS = TimeUnit.HOURS.toNanos(1);
 
     @Test
     void shouldLoseNoWakeUp() throws Exception {
@@ -29,15 +31,17 @@ final class SocketWaitTest {
         final AtomicInteger taken = new AtomicInteger();
         final int count = 2_000;
         try (SocketWait wait = new SocketWait()) {
+            final CompletableFuture<Sleeper> sleeper = new CompletableFuture<>();
             Thread.ofPlatform().daemon().start(() -> {
+                sleeper.complete(Sleeper.current());
                 while (taken.get() < count) {
-                    wait.await(HOUR_MS);
+                    wait.await(Sleeper.current(), HOUR_NS);
                     taken.set(offered.get());
                 }
             });
             while (offered.get() < count) {
                 offered.getAndIncrement();
-                wait.wake();
+                sleeper.join().wake();
                 Turns.rapidlyUntil(() -> taken.get() == offered.get());
             }
         }
@@ -70,7 +74,7 @@ final class SocketWaitTest {
         try (SocketWait wait = new SocketWait()) {
             final MediaDriver.Context context = new MediaDriver.Context();
             context.sharedIdleStrategy(new DriverIdleStrategy(
-                    null, new LineLoad(wait::wake, System::nanoTime), wait, context, Profile.Idle.SLEEP));
+                    null, new LineLoad(new DriverTurns(wait), System::nanoTime), context, () -> 0, Profile.Idle.SLEEP));
             final SocketAddress address;
             try (DatagramChannel socket =
                     DatagramChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
@@ -78,7 +82,7 @@ final class SocketWaitTest {
                 socket.configureBlocking(false);
                 SocketWait.watch(socket, context);
                 socket.send(ByteBuffer.allocate(1), address);
-                wait.await(HOUR_MS);
+                assertTrue(wait.await(Sleeper.current(), HOUR_NS));
                 assertEquals(address, socket.receive(ByteBuffer.allocate(1)));
             }
             SocketWait.release(context);

@@ -17,6 +17,7 @@ import io.venation.aeron.FreePort;
 import io.venation.aeron.LineOptions;
 import io.venation.aeron.ReceiveLimits;
 import io.venation.aeron.internal.idle.DriverIdleStrategy;
+import io.venation.aeron.internal.idle.DriverTurns;
 import io.venation.aeron.internal.idle.LineLoad;
 import io.venation.aeron.internal.idle.SocketWait;
 import io.venation.aeron.internal.path.NetworkPaths;
@@ -131,7 +132,11 @@ final class JoinedDatagramsTest {
         final MediaDriver.Context context = new MediaDriver.Context();
         if (mode == ThreadingMode.SHARED) {
             context.sharedIdleStrategy(new DriverIdleStrategy(
-                    guard, new LineLoad(wait::wake, System::nanoTime), wait, context, Profile.Idle.SLEEP));
+                    guard,
+                    new LineLoad(new DriverTurns(wait), System::nanoTime),
+                    context,
+                    () -> 0,
+                    Profile.Idle.SLEEP));
         }
         return MediaDriver.launch(context.aeronDirectoryName(
                         folder.resolve("driver").toString())

@@ -1,0 +1,94 @@
+package io.venation.link.internal.write;
+
+import io.venation.internal.Timers;
+import io.venation.internal.WakingThread;
+import io.venation.link.Acknowledgement;
+import io.venation.message.internal.SendingThread;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.agrona.ErrorHandler;
+
+/**
+ * Runs the stages of a {@link JournalWriter}. At low rates, the commit thread does all of them: it appends, forces, and sends for a source
+ * in this process. Messages that arrive meanwhile share the next frame. With a backlog, the writing thread appends beside the forces.
+ *
+ * <p>Without messages, the commit thread only looks for a change of the role, five times a second.
+ */
+public final class WriterThreads implements AutoCloseable {
+    private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    public final SendingThread writing;
+
+    private final ErrorHandler errorHandler;
+    private final WakingThread committing = new WakingThread("venation-link-commit", this::run);
+    private JournalWriter writer;
+    private Runnable afterCommit;
+    /** Null before the start. */
+    private LocalJournal local;
+
+    private volatile boolean hasWork;
+
+    /** Prepares two daemon threads. They pass each unexpected error to the handler, and the commit thread ends after one. */
+    public WriterThreads(final ErrorHandler errorHandler) {
+        this.errorHandler = errorHandler;
+        writing = new SendingThread("venation-link-write", errorHandler);
+    }
+
+    /** Starts to commit, and runs an action after each turn. */
+    public void start(
+            final Path directory,
+            final JournalWriter started,
+            final Acknowledgement acknowledgement,
+            final Runnable action) {
+        writer = started;
+        afterCommit = action;
+        local = LocalJournal.addWriter(directory, this);
+        writer.onDurable(() -> {
+            if (!(acknowledgement instanceof Acknowledgement.Replicated)) { // the threads that wait come first
+                writer.tracker.onCommit(false);
+                action.run();
+            }
+            local.signal();
+        });
+        if (!(acknowledgement instanceof Acknowledgement.Written)) { // its messages must not wait for a force
+            writing.delegate(this::wake);
+        }
+        committing.start();
+    }
+
+    /** Requests another turn of the commit thread. Any thread. */
+    public void wake() {
+        hasWork = true;
+        committing.wake();
+    }
+
+    private void run() {
+        try {
+            do {
+                hasWork = false;
+                writing.standIn();
+                writer.commit();
+                afterCommit.run();
+                if (writer.isStopped()) {
+                    local.removeWriter(this);
+                }
+                if (!hasWork && !committing.isClosed()) {
+                    LockSupport.parkNanos(Timers.ns(IDLE_NS));
+                }
+            } while (!committing.isClosed());
+        } catch (final RuntimeException | Error e) {
+            errorHandler.onError(e);
+        } finally {
+            writing.delegate(null);
+            local.removeWriter(this);
+        }
+    }
+
+    /** Waits for the last turns, even if the caller is interrupted. */
+    @Override
+    public void close() {
+        writing.close();
+        committing.close();
+    }
+}
