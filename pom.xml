@@ -193,6 +193,18 @@
         <artifactId>rocksdbjni</artifactId>
         <version>11.8.1</version>
       </dependency>
+      <!-- client of the link's peer -->
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>42.7.13</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.checkerframework</groupId>
+            <artifactId>checker-qual</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
       <!-- peer of the ledger -->
       <dependency>
         <groupId>org.apache.ratis</groupId>

@@ -1,5 +1,6 @@
 package io.venation.bench;
 
+import io.venation.bench.internal.commit.BenchCommitCommand;
 import io.venation.bench.internal.handshake.BenchHandshakeCommand;
 import io.venation.bench.internal.kernel.BenchKernelsCommand;
 import io.venation.bench.internal.kernel.BenchPlotCommand;
@@ -62,6 +63,7 @@ import picocli.CommandLine.Spec;
             BenchSyncCommand.class,
             BenchLinkCommand.class,
             BenchLanCommand.class,
+            BenchCommitCommand.class,
             BenchGuardCommand.class
         })
 public final class BenchCommand implements VenationCommand {

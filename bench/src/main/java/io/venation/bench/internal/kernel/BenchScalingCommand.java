@@ -24,7 +24,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Measures how the speed of sealing grows with the number of threads: {@code venation bench scaling}. */
 @Command(
@@ -87,12 +86,6 @@ public final class BenchScalingCommand extends RoundsCommand {
             counts.add(count);
         }
         return List.copyOf(counts);
-    }
-
-    private void require(final boolean holds, final String message) {
-        if (!holds) {
-            throw new ParameterException(spec.commandLine(), message);
-        }
     }
 
     /** Returns the sum of the speeds that the threads measure, in GB/s. */

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Measures encrypted transfers with the packets of Ethernet: {@code venation bench lan}. */
 @Command(
@@ -236,11 +235,5 @@ public final class BenchLanCommand extends RoundsCommand {
 
     private void requireCount(final String option, final int value, final int maximum) {
         require(value >= 1 && value <= maximum, option + "=" + value + ": must be 1.." + maximum);
-    }
-
-    private void require(final boolean holds, final String message) {
-        if (!holds) {
-            throw new ParameterException(spec.commandLine(), message);
-        }
     }
 }

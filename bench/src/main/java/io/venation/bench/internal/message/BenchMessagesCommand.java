@@ -19,7 +19,6 @@ import org.openjdk.jmh.runner.RunnerException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Measures messages on streams, in journals and on links: {@code venation bench messages}. */
 @Command(
@@ -287,15 +286,5 @@ public final class BenchMessagesCommand extends RoundsCommand {
         require(
                 kafkaLib == null || ClassPath.hasJar(kafkaLib, KafkaCluster.JAR_PREFIX),
                 "--kafka=" + kafkaLib + ": has no jar of Kafka. Omit the option, and run: " + KAFKA_BUILD);
-    }
-
-    private void requireRange(final String option, final int value, final int minimum, final int maximum) {
-        require(value >= minimum && value <= maximum, option + "=" + value + ": must be " + minimum + ".." + maximum);
-    }
-
-    private void require(final boolean holds, final String message) {
-        if (!holds) {
-            throw new ParameterException(spec.commandLine(), message);
-        }
     }
 }

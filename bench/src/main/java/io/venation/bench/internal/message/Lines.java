@@ -20,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Repeats a list of messages, each in an array of its own. The list should be much longer than a batch, which could otherwise compress it away. */
 public final class Lines implements Content {
     /** Bytes of the longest file. */
-    static final int FILE_LIMIT = MessageLimits.DEFAULT_MAX_LENGTH * 4;
+    public static final int FILE_LIMIT = MessageLimits.DEFAULT_MAX_LENGTH * 4;
 
     private static final int GENERATED_COUNT = 32_000;
     private static final List<String> EVENTS =
@@ -65,6 +65,11 @@ public final class Lines implements Content {
                         Arrays.toString(
                                 random.ints(random.nextInt(1, 6), 1_000, 3_000).toArray()))
                 .getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** Returns all messages. The caller must not change them. */
+    public byte[][] all() {
+        return lines.clone();
     }
 
     /** Returns random bytes with the same lengths. */

@@ -26,7 +26,7 @@ public final class Requests {
         }
     }
 
-    static double[] numbers(final String answer) {
+    public static double[] numbers(final String answer) {
         return Stream.of(answer.split(" ", -1)).mapToDouble(Double::parseDouble).toArray();
     }
 }

@@ -1,5 +1,6 @@
 package io.venation.bench.internal.publish;
 
+import io.venation.bench.internal.commit.LoadPlot;
 import io.venation.bench.internal.kernel.BenchPlotCommand;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.cli.ChildJvm;
@@ -28,17 +29,18 @@ import picocli.CommandLine.Spec;
 /** Measures the figures of the manual, and writes their tables and plots: {@code venation bench publish}. */
 @Command(
         name = "publish",
-        description = "Measure the figures of the manual, and write their tables and plots (about 45 minutes).",
+        description = "Measure the figures of the manual, and write their tables and plots (about 55 minutes).",
         footer = {
             "",
-            "It replaces the marked tables of DIR/performance.md, or adds them, and draws delay.svg and kernels.svg."
-                    + " The parts ethernet and wan need Linux and root. `bench messages --help` tells how to get Kafka.",
+            "It replaces the marked tables of DIR/performance.md, or adds them, and draws commit.svg, delay.svg and kernels.svg."
+                    + " The parts commit, ethernet and wan need Linux and root. `bench messages --help` tells how to get Kafka.",
             "",
             "To measure this machine, run: sudo ./venation bench publish figures --results figures/json"
         })
 public final class BenchPublishCommand implements VenationCommand {
     private static final String KERNELS = "kernels";
     private static final String WAN = "wan";
+    private static final String COMMIT = "commit";
 
     @Spec
     private CommandSpec spec;
@@ -50,13 +52,13 @@ public final class BenchPublishCommand implements VenationCommand {
             names = "--parts",
             paramLabel = "PART",
             split = ",",
-            description = "Tables to measure: ethernet, wan, messages, streams, kernels, store (default: all).")
+            description = "Tables to measure: commit, ethernet, wan, messages, streams, kernels, store (default: all).")
     private List<String> parts;
 
     @Option(
             names = "--input",
             paramLabel = "FILE",
-            description = "Messages of ethernet and wan, one in each line (default: generated JSON).")
+            description = "Messages of commit, ethernet and wan, one in each line (default: generated JSON).")
     private Path input;
 
     @Option(names = "--blake3", paramLabel = "PATH.so", description = "The official C library of BLAKE3, as a peer.")
@@ -125,13 +127,18 @@ public final class BenchPublishCommand implements VenationCommand {
         if (cells.contains(Table.MISSING)) {
             Console.of(spec)
                     .error(table.name() + ": some figures are " + Table.MISSING
-                            + ". They need root, Kafka or another library");
+                            + ". They need root, Kafka, PostgreSQL or another library");
         }
         String plot = "";
         if (table.name().equals(WAN)) {
             final Rows delays = new Rows(measure(DelayPlot.BENCHMARK, results));
             rows.put(DelayPlot.BENCHMARK, delays);
             plot = draw("Delay against load", "delay.svg", DelayPlot.svg(delays));
+        } else if (table.name().equals(COMMIT)) {
+            plot = draw(
+                    "Delay of a commit against load",
+                    "commit.svg",
+                    LoadPlot.svg(rows.get(COMMIT).all()));
         } else if (table.name().equals(KERNELS)) {
             plot = draw(
                     "GB/s by mechanism and library", "kernels.svg", BenchPlotCommand.svg(measure(KERNELS, results)));
@@ -160,7 +167,7 @@ public final class BenchPublishCommand implements VenationCommand {
         Console.of(spec).error("measuring: bench " + benchmark);
         final List<String> command = new ArrayList<>(ChildJvm.command(VenationMain.class.getName(), "bench"));
         command.addAll(List.of((benchmark + " --json").split(" ", -1)));
-        if (input != null && benchmark.startsWith("messages ")) {
+        if (input != null && (benchmark.startsWith("messages ") || benchmark.startsWith(COMMIT))) {
             command.add("--input=" + input);
         } else if (blake3 != null && benchmark.equals(KERNELS)) {
             command.add("--peer=blake3=" + blake3);

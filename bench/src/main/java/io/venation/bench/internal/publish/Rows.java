@@ -40,6 +40,10 @@ final class Rows {
         }
     }
 
+    List<Map<?, ?>> all() {
+        return rows;
+    }
+
     /**
      * Returns a field of the first row that a selector matches, or null.
      *

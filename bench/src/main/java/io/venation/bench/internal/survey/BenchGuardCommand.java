@@ -145,6 +145,9 @@ public final class BenchGuardCommand implements VenationCommand {
         if (isAll) {
             parts.add(GuardedRatios::codec);
         }
+        if (hasNative && isAll) {
+            parts.add(GuardedRatios::commit);
+        }
         if (StreamCost.isAvailable() && (isAll || slowStream)) {
             parts.add(isLong -> GuardedRatios.stream(isLong, isDoubled));
         }

@@ -131,7 +131,9 @@ final class Guard {
         }
         final Map<String, double[]> repeated = part.measure(true);
         return verdicts.stream()
-                .map(first -> first.isOk() ? first : new Verdict(first.name, first.baseline, repeated.get(first.name)))
+                .map(first -> first.isOk() || !repeated.containsKey(first.name)
+                        ? first
+                        : new Verdict(first.name, first.baseline, repeated.get(first.name)))
                 .toList();
     }
 

@@ -3,6 +3,7 @@ package io.venation.bench.internal.survey;
 import static io.venation.bench.internal.survey.Guard.ROUNDS;
 
 import io.venation.aeron.LatticePlane;
+import io.venation.bench.internal.commit.CommitSites;
 import io.venation.bench.internal.kernel.FrameBatch;
 import io.venation.bench.internal.kernel.KernelBenchmark;
 import io.venation.bench.internal.kernel.Workload;
@@ -36,6 +37,9 @@ final class GuardedRatios {
     private static final int LONG_FACTOR = 3;
 
     private static final int STREAM_TURNS = 2;
+    private static final long COMMIT_TURN_NS = TimeUnit.MILLISECONDS.toNanos(400);
+    /** With a lower floor, the ratio would depend on the disk more than on the link. */
+    private static final double SHORTEST_FLOOR_US = 250;
     /** A round trip has two seals and two verifications. */
     private static final int HASHES_PER_ROUND_TRIP = 4;
 
@@ -216,6 +220,15 @@ final class GuardedRatios {
                 StreamCost.measure(ROUNDS, (isLong ? LONG_FACTOR : 1) * STREAM_TURNS, sendsTwice ? 2 : 1).stream()
                         .mapToDouble(round -> round.referenceSeconds() / round.streamSeconds())
                         .toArray());
+    }
+
+    /** Compares the commit of an embedded link with its floor. Returns no ratio on a disk whose fsync hardly counts. */
+    static Map<String, double[]> commit(final boolean isLong) throws IOException, InterruptedException {
+        final Figures<String> times = CommitSites.againstFloor(ROUNDS, (isLong ? LONG_FACTOR : 1) * COMMIT_TURN_NS);
+        final Figure floor = times.get("floor");
+        return floor.min() < SHORTEST_FLOOR_US
+                ? Map.of()
+                : Map.of("commit floor / embedded link", ratio(floor, times.get("embedded")));
     }
 
     /** Returns the speed of a thread that does one kind of work after the other. */

@@ -1,5 +1,6 @@
 package io.venation.bench.internal.wan;
 
+import io.venation.aeron.LineOptions;
 import io.venation.bench.internal.measure.Machine;
 import io.venation.cli.ChildJvm;
 import io.venation.cli.CommandFailure;
@@ -21,7 +22,7 @@ import org.agrona.CloseHelper;
 
 /**
  * Connects two network namespaces with an emulated line, and runs commands at its two ends. The line is a WAN, whose
- * emulator is {@code line.c}, or a virtual Ethernet cable.
+ * emulator is {@code line.c}, or a virtual Ethernet cable. Without root, loopback can stand in for it.
  *
  * <p>The namespaces and all processes end with this object, and also if this JVM is killed. One thread.
  */
@@ -141,8 +142,10 @@ public final class EmulatedLine implements AutoCloseable {
     private static final long NEEDED_CAPABILITIES = 1L << 12 | 1L << 21;
 
     private final Path folder;
+    // null on loopback
     private final Path program;
     private final Process emulator;
+
     private final Map<Site, String> namespaces = new EnumMap<>(Site.class);
     private final List<Process> processes = new ArrayList<>();
     private int commandCount;
@@ -232,6 +235,18 @@ public final class EmulatedLine implements AutoCloseable {
     public static EmulatedLine startEthernet(final Path program, final Path folder, final boolean hasOffloads)
             throws IOException, InterruptedException {
         return open(program, folder, List.of(program.toString(), "hold"), line -> line.connectEthernet(hasOffloads));
+    }
+
+    /** Runs the commands of both ends on this machine's loopback, which their drivers treat as a network path. */
+    public static EmulatedLine startLoopback(final Path folder) {
+        final EmulatedLine line = new EmulatedLine(folder, null, null);
+        line.setJavaOption("-D" + LineOptions.LOOPBACK_PROPERTY + "=true");
+        return line;
+    }
+
+    /** Returns the address of a site on this line. */
+    public String address(final Site site) {
+        return emulator == null ? "127.0.0.1" : site.address();
     }
 
     private static EmulatedLine open(
@@ -327,7 +342,7 @@ public final class EmulatedLine implements AutoCloseable {
     /** Starts a {@code venation} command as users do, with the launcher that started this process if there was one. */
     public Command startVenation(final Site site, final String... arguments) throws IOException {
         final String launcher = System.getProperty("venation.launcher");
-        if (launcher == null) {
+        if (launcher == null || emulator == null) { // without the emulator, only such a JVM ends with this one
             return startJava(site, "io.venation.cli.VenationMain", arguments);
         }
         final List<String> command = new ArrayList<>(List.of(launcher));
@@ -342,7 +357,8 @@ public final class EmulatedLine implements AutoCloseable {
 
     /** Starts a program. The name stands for it in errors. */
     public Command start(final Site site, final String name, final List<String> command) throws IOException {
-        final List<String> words = new ArrayList<>(List.of(program.toString(), "exec", namespaces.get(site)));
+        final List<String> words = new ArrayList<>(
+                emulator == null ? List.of() : List.of(program.toString(), "exec", namespaces.get(site)));
         words.addAll(command);
         final int number = commandCount++;
         final Path out = folder.resolve(number + ".out");
@@ -365,7 +381,9 @@ public final class EmulatedLine implements AutoCloseable {
             process.onExit().completeOnTimeout(process, 10, TimeUnit.SECONDS).join();
             process.destroyForcibly().onExit().join();
         }
-        CloseHelper.quietClose(emulator.getOutputStream()); // ends the emulator
-        emulator.onExit().join();
+        if (emulator != null) {
+            CloseHelper.quietClose(emulator.getOutputStream()); // ends the emulator
+            emulator.onExit().join();
+        }
     }
 }
