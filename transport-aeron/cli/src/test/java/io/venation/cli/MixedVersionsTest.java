@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
 import io.venation.cli.internal.trial.TriedNode;
+import io.venation.journal.internal.FrameLocation;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -270,6 +271,30 @@ final class MixedVersionsTest {
         assertEquals(all, output(Version.RELEASED, "link read ./orders"));
         assertEquals(all, output(Version.RELEASED, "link read ./copy"));
         assertEquals(all, output(Version.CURRENT, "link read ./copy"));
+    }
+
+    @Test
+    void shouldLetReleasedProgramsRecoverALinkWithZeroedSpace() throws Exception {
+        assumeMessages();
+        final String write = "link write ./orders --lines";
+        final StringBuilder all = new StringBuilder();
+        final Forked writer = start(Version.CURRENT, write);
+        for (int i = 0; i < 10; i++) {
+            all.append("order ").append(i).append('\n');
+            writer.process().getOutputStream().write(("order " + i + "\n").getBytes(UTF_8));
+            writer.process().getOutputStream().flush();
+            writer.waitFor(() ->
+                    CommandRun.of(folder.words("link read ./orders")).out().contentEquals(all));
+        }
+        final FrameLocation last = FrameLocation.of(path.resolve("orders"), 9);
+        assertTrue(Files.size(last.file()) > last.payloadOffset() + last.payloadLength());
+        assertEquals(all.toString(), output(Version.RELEASED, "link read ./orders"));
+        writer.process().destroyForcibly().waitFor();
+
+        output(Version.RELEASED, "link verify ./orders");
+        output(Version.RELEASED, write, "last\n");
+        assertEquals(all + "last\n", output(Version.RELEASED, "link read ./orders"));
+        assertEquals(all + "last\n", output(Version.CURRENT, "link read ./orders"));
     }
 
     @Test

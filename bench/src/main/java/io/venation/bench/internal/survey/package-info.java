@@ -28,6 +28,10 @@
  * own baseline. A slower kernel raises both sides too, so only the ratios of the kernels detect it. Without native
  * kernels, or without OpenSSL and libgcrypt, the guard omits the stream and reports that.
  *
+ * <p>The commit is that of {@code bench commit}, with one client and an embedded link: between two namespaces as root, and otherwise on
+ * loopback as a network path. A lost wake-up more than doubles it. The guard omits the ratio if the floor is below 0.25 ms, because the
+ * ratio would then show the speed of the disk.
+ *
  * <p>{@code guard.json} has three kinds of sections. {@code any} has cautious estimates for all processors. The section
  * of an instruction set, such as {@code avx512/512}, holds on the processors in its list {@code processors}, by the
  * {@code model name} of {@code /proc/cpuinfo}; {@code --update} prints its ratios. The section of one processor and its

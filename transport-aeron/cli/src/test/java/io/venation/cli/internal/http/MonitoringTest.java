@@ -203,7 +203,12 @@ final class MonitoringTest {
                 SCRAPES.get("receive"), "venation_verified_frames_total 3.0", "venation_verified_bytes_total 30000.0");
         assertLines(SCRAPES.get("serve"), "venation_sent_frames_total [1-9].*");
         assertLines(SCRAPES.get("source"), "venation_sent_frames_total 1.0", "venation_sent_bytes_total 8.0");
-        assertLines(SCRAPES.get("sink"), "venation_verified_bytes_total 8.0");
+        assertLines(SCRAPES.get("sink"), "venation_verified_bytes_total 8.0", "venation_link_fsync_seconds_count 1");
+        assertLines(
+                SCRAPES.get("source"),
+                "venation_link_messages_total 1.0",
+                "# TYPE venation_link_commit_seconds histogram",
+                "venation_link_commit_seconds_bucket\\{le=\"\\+Inf\"} 1");
         assertLines(
                 SCRAPES.get("node"),
                 "venation_nodes\\{state=\"alive\"} 2.0",
@@ -324,6 +329,7 @@ final class MonitoringTest {
                 run("", "top", "--at", "http://" + page("source") + "/", "--count", "1"),
                 "venation link source .*, running for .*",
                 "sent frames +0 +\\d",
+                "commit, mean +0 +[\\d.]+ m?s",
                 "back-pressure +[\\d,]+ +[\\d,]+",
                 "rejected frames +0 +0",
                 "peer +connected +frames behind +messages behind +time behind",

@@ -51,6 +51,9 @@ final class Holdings {
     /** Until this time, a running writer may not have repaired the control file. */
     long hiddenUntilMs;
 
+    /** A write into zeroed space leaves the length as it is. */
+    private record Scan(long length, long forceCount) {}
+
     private final Host host;
     private final World world;
     private final Messages messages;
@@ -59,7 +62,7 @@ final class Holdings {
     /** The ids and the lengths of the segments that were read since the last {@link #rescan}. */
     private final BitSet present = new BitSet();
 
-    private final Map<String, Long> scanned = new HashMap<>();
+    private final Map<String, Scan> scanned = new HashMap<>();
 
     /** The site has shown that the messages before this number are durable. */
     private long count;
@@ -84,14 +87,15 @@ final class Holdings {
         return Long.parseLong(segment.substring(SEGMENT_PREFIX.length()));
     }
 
-    /** Reads the durable content of the segments that have grown. */
+    /** Reads the durable content of the segments that have changed. */
     void scan() {
         for (final String file : host.disk.files(Host.DIRECTORY)) {
-            if ((isSegment(file) || isPending(file)) && scanned.getOrDefault(file, -1L) != host.disk.length(file)) {
+            if ((isSegment(file) || isPending(file))
+                    && !new Scan(host.disk.length(file), host.disk.forceCount(file)).equals(scanned.get(file))) {
                 final byte[] content = host.disk.readDurable(file);
                 if (content != null) {
                     messages.find(content, present);
-                    scanned.put(file, (long) content.length);
+                    scanned.put(file, new Scan(content.length, host.disk.forceCount(file)));
                 }
             } else if (file.startsWith(GAP_PREFIX) && gaps.add(file)) {
                 world.siteAudit.onGap(host, Long.parseLong(file.substring(GAP_PREFIX.length())));

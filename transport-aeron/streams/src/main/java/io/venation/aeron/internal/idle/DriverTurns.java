@@ -17,6 +17,8 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class DriverTurns {
     private static final long SHORTEST_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** So long the driver's thread sleeps while an agent has the sockets. Aeron's heartbeats have an interval of 100 ms. */
+    private static final long BACKUP_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(20);
     /** The driver's thread does the rest. */
     private static final int TURN_LIMIT = 16;
 
@@ -80,7 +82,7 @@ public final class DriverTurns {
     /** Sleeps in the driver's thread until there is a signal. It calls the agents to the sockets if they have left them only just. */
     void awaitSignal(final long timeoutNs, final Runnable wakeAgents) {
         if (sockets.isTaken()) {
-            own.park(LineLoad.LONGEST_SLEEP_NS);
+            own.park(BACKUP_SLEEP_NS);
         } else if (hasAgent.getAndSet(false)) {
             wakeAgents.run();
             own.park(SHORTEST_SLEEP_NS);

@@ -22,6 +22,8 @@ final class RegularFile extends Node {
     private final BitSet dirty = new BitSet();
     private Mapping mapping;
     private boolean wasMapped;
+    /** How often the durable content can have changed, apart from damage. */
+    long forceCount;
 
     RegularFile(final long number) {
         super(number);
@@ -93,6 +95,7 @@ final class RegularFile extends Node {
     @Override
     void force() {
         collect();
+        forceCount++;
         durable.resize(cached.length);
         dirty.stream().forEach(index -> durable.share(index, cached));
         dirty.clear();
@@ -111,6 +114,7 @@ final class RegularFile extends Node {
         if (dirty.isEmpty() && cached.length == durable.length) {
             return;
         }
+        forceCount++;
         final long length = switch (random.nextInt(3)) {
             case 0 -> durable.length;
             case 1 -> cached.length;

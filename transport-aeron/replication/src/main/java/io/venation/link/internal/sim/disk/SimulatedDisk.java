@@ -130,6 +130,11 @@ public final class SimulatedDisk implements AutoCloseable {
         return file(file).length();
     }
 
+    /** Returns how often the file was forced, wholly or in part. */
+    public long forceCount(final String file) {
+        return file(file).forceCount;
+    }
+
     /** Returns the content that a process would read. */
     public byte[] read(final String file) {
         final byte[] bytes = new byte[Math.toIntExact(length(file))];
