@@ -206,7 +206,7 @@ final class LinkStallTest extends LinkSites {
     void shouldReportASinkThatDoesNotAnswerBeforeItIsDisconnected() throws Exception {
         connect("a");
         write("a", LONG_FRAME);
-        for (int i = 0; i < BEATS; i++) {
+        while (status("a").state() == SiteStatus.State.STREAMING) {
             skipSecond();
             source.doWork();
         }

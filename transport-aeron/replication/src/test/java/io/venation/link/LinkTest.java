@@ -156,15 +156,15 @@ final class LinkTest {
                         == source.control().durable());
     }
 
-    /** Compares all segments of two journals. */
+    /** Compares all segments of two journals, except for the zeroes that a running sink keeps at their end. */
     private static void assertSame(final Path journal, final Path copy) throws IOException {
         try (Stream<Path> paths = Files.list(journal)) {
             for (final Path path : (Iterable<Path>)
                     paths.filter(path -> path.getFileName().toString().startsWith("frames-"))::iterator) {
-                assertArrayEquals(
-                        Files.readAllBytes(path),
-                        Files.readAllBytes(copy.resolve(path.getFileName())),
-                        path.toString());
+                final byte[] own = Files.readAllBytes(path);
+                final byte[] other = Files.readAllBytes(copy.resolve(path.getFileName()));
+                final int length = Math.max(own.length, other.length);
+                assertArrayEquals(Arrays.copyOf(own, length), Arrays.copyOf(other, length), path.toString());
             }
         }
     }

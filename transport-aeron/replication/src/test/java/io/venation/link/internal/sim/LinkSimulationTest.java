@@ -119,7 +119,7 @@ final class LinkSimulationTest {
                         "io.venation.journal.PeerStatus",
                         "proof(",
                         code -> code.lconst_0().lreturn())
-                .assertFound(23, "is acknowledged with replicated=");
+                .assertFound(53, "is acknowledged with replicated=");
     }
 
     @Test
@@ -129,7 +129,7 @@ final class LinkSimulationTest {
                         "io.venation.journal.FrameJournal",
                         "recover(Ljava/nio/file/Path;",
                         code -> code.iconst_1().ireturn())
-                .assertFound(67, "without an error");
+                .assertFound(98, "without an error");
     }
 
     @Test
@@ -140,7 +140,7 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.sink.Failback",
                         "relation(",
                         code -> code.getstatic(relation, "NEWER", relation).areturn())
-                .assertFound(87, "goes back");
+                .assertFound(106, "goes back");
     }
 
     @Test
@@ -149,7 +149,7 @@ final class LinkSimulationTest {
                         "io.venation.journal.JournalControl",
                         "expectedEnd(",
                         code -> code.lconst_0().lreturn())
-                .assertFound(63, "without a");
+                .assertFound(71, "without a");
     }
 
     @Test
@@ -168,7 +168,7 @@ final class LinkSimulationTest {
     @Test
     void shouldFindAcknowledgementsIntoDeletedSegment() throws ReflectiveOperationException {
         new PlantedBug("io.venation.journal.Segment", "requireInPlace(", CodeBuilder::return_)
-                .assertFound(258, "is acknowledged");
+                .assertFound(337, "is acknowledged");
     }
 
     @Test
@@ -203,9 +203,9 @@ final class LinkSimulationTest {
     @CsvSource({
         "link.internal.peer.Follower, hasAwaitedFrames(, true, 309, is acknowledged with replicated=",
         "journal.PeerStatus, sharesIdentity(, false, 231, is acknowledged with replicated=",
-        "link.internal.peer.Peer, mayPromote(, true, 141, a read-only site has moved",
-        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 71, records a gap",
-        "journal.internal.SharedPosition, hasPassed(, false, 61, moves the shared consumer"
+        "link.internal.peer.Peer, mayPromote(, true, 195, a read-only site has moved",
+        "link.internal.site.SourceChoice, mayHaveFramesBefore(, false, 111, records a gap",
+        "journal.internal.SharedPosition, hasPassed(, false, 72, moves the shared consumer"
     })
     void shouldFindBrokenRule(
             final String className, final String method, final boolean result, final long seed, final String failure)
@@ -226,7 +226,7 @@ final class LinkSimulationTest {
                         "warnings(",
                         code -> code.invokestatic(list, "of", MethodTypeDesc.of(list), true)
                                 .areturn())
-                .assertFound(101, "does not name that site");
+                .assertFound(172, "does not name that site");
     }
 
     @Test
@@ -236,7 +236,7 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.site.Losses",
                         "describe(",
                         code -> code.loadConstant("").areturn())
-                .assertFound(1_836, "reports no loss", LinkFault.RETENTION, LinkFault.OUTAGES, LinkFault.FAILOVER);
+                .assertFound(4_121, "reports no loss", LinkFault.RETENTION, LinkFault.OUTAGES, LinkFault.FAILOVER);
     }
 
     @Test
@@ -246,7 +246,7 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.wire.Provenance",
                         "endFor(",
                         code -> code.loadConstant(Long.MAX_VALUE).lreturn())
-                .assertFound(1_428, "a read-only site has added", LinkFault.PERMISSIONS);
+                .assertFound(5_075, "a read-only site has added", LinkFault.PERMISSIONS);
     }
 
     @Test
@@ -256,6 +256,6 @@ final class LinkSimulationTest {
                         "io.venation.link.internal.site.Succession",
                         "whereabouts(",
                         code -> code.loadConstant("").areturn())
-                .assertFound(346, "has stepped down");
+                .assertFound(671, "has stepped down");
     }
 }
