@@ -6,7 +6,8 @@
 #include <netinet/in.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 #include "futex.h"
 #include "xor.h"
@@ -43,11 +44,20 @@ JNIEXPORT void JNICALL ENTRY(Futex_wakeWord)(JNIEnv *environment, jclass type, j
     futex_wake((uint64_t)address);
 }
 
-JNIEXPORT jlong JNICALL ENTRY(Descriptors_inode)(JNIEnv *environment, jclass type, jlong path)
+JNIEXPORT jboolean JNICALL ENTRY(Descriptors_identify)(JNIEnv *environment, jclass type, jlong path, jlong target)
 {
     UNUSED;
-    struct stat status;
-    return stat((const char *)(uintptr_t)path, &status) == 0 ? (jlong)status.st_ino : 0;
+    /* From linux/stat.h, which not each C library has: STATX_INO | STATX_SIZE, and the words of struct statx. */
+    enum { INODE_AND_SIZE = 0x300, INODE_WORD = 4, WORD_COUNT = 32 };
+    union {
+        uint32_t mask;
+        uint64_t words[WORD_COUNT];
+    } status;
+    if (syscall(SYS_statx, AT_FDCWD, (uintptr_t)path, 0, INODE_AND_SIZE, &status) != 0 || (status.mask & INODE_AND_SIZE) != INODE_AND_SIZE) {
+        return JNI_FALSE;
+    }
+    memcpy((void *)(uintptr_t)target, &status.words[INODE_WORD], 2 * sizeof(uint64_t));
+    return JNI_TRUE;
 }
 
 JNIEXPORT void JNICALL ENTRY(Xor_into)(JNIEnv *environment, jclass type, jlong target, jlong source, jint length)

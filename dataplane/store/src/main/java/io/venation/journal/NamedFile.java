@@ -3,10 +3,10 @@ package io.venation.journal;
 import io.venation.nativehash.NativeLibrary;
 import io.venation.nativehash.internal.Descriptors;
 import io.venation.store.StoreFiles;
-import java.io.File;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.Charset;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -20,14 +20,14 @@ final class NamedFile {
     /** The name leads to another file, or to none. */
     static final long GONE = -1;
 
+    private static final int NAME_OFFSET = 2 * Long.BYTES;
     private static final Charset NAMES =
             Charset.forName(System.getProperty("sun.jnu.encoding"), Charset.defaultCharset());
 
     private final Path path;
     private final Object key;
-    // null in another file system, and without the native library
-    private final File file;
-    private final ByteBuffer name;
+    /** Has the inode, the length and the name. Null in another file system, and without the native library. */
+    private final ByteBuffer status;
     /** That of the name when it has last had the key, or 0. */
     private long inode;
 
@@ -35,19 +35,22 @@ final class NamedFile {
     NamedFile(final Path path, final Object key) {
         this.path = path;
         this.key = key;
-        final boolean isNative =
-                NativeLibrary.isAvailable() && path.getFileSystem().equals(FileSystems.getDefault());
-        final byte[] bytes = path.toString().getBytes(NAMES);
-        file = isNative ? path.toFile() : null;
-        name = isNative ? ByteBuffer.allocateDirect(bytes.length + 1).put(bytes) : null;
+        final byte[] name = path.toString().getBytes(NAMES);
+        status = NativeLibrary.isAvailable() && path.getFileSystem().equals(FileSystems.getDefault())
+                ? ByteBuffer.allocateDirect(NAME_OFFSET + name.length + 1)
+                        .order(ByteOrder.nativeOrder())
+                        .put(NAME_OFFSET, name)
+                : null;
     }
 
     /** Returns the length of the file, or {@link #GONE}. */
     long length() throws IOException {
-        final long present = name == null ? 0 : Descriptors.inode(BufferUtil.address(name));
-        Reference.reachabilityFence(name);
+        final long address = status == null ? 0 : BufferUtil.address(status);
+        final long present =
+                address != 0 && Descriptors.identify(address + NAME_OFFSET, address) ? status.getLong(0) : 0;
+        Reference.reachabilityFence(status);
         if (present != 0 && present == inode) {
-            return file.length();
+            return status.getLong(Long.BYTES);
         }
         try {
             if (!Objects.equals(key, StoreFiles.fileKey(path))) {

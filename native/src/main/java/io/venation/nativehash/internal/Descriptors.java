@@ -15,6 +15,12 @@ public final class Descriptors {
      */
     public static native int lock(int descriptor, int kind, boolean waits, long offset, long length);
 
-    /** Returns the inode of the file whose name is at an address and ends with a zero, or 0. The JDK would allocate for that. */
-    public static native long inode(long path);
+    /**
+     * Writes the inode and the length of a file to an address, as two longs. It does not request the times. If they are requested, Linux
+     * updates them at the next write, and the next fsync can then have to write the inode.
+     *
+     * @param path address of the name, which ends with a zero.
+     * @return false if there is no such file, or the system cannot do that.
+     */
+    public static native boolean identify(long path, long target);
 }

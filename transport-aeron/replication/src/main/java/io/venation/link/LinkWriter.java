@@ -30,7 +30,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>One thread offers frames. Another one runs {@link #commit()}, so that {@link #offer} waits for the disk only if that
  * thread is four segments behind or has failed, at the first frame, and in a journal of format 1. Allocates nothing between segments of the journal.
- * That needs a UTF-8 locale: in the POSIX locale, the JDK allocates at each fsync, to encode the name of the file.
  */
 public final class LinkWriter implements AutoCloseable {
     /** The largest number of bytes that one call of {@link #offerBytes} writes: 16 full frames. */

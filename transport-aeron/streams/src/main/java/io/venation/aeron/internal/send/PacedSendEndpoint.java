@@ -344,7 +344,11 @@ final class PacedSendEndpoint extends SendChannelEndpoint {
         if (flow != null && isSetup) {
             flow.onOwnSetup(new SetupFlyweight(datagram));
         } else if (flow != null && hasFrames && flow.isPaced()) {
-            return flow.output().addNew(buffer, flow) ? length : 0;
+            final boolean isAdded = flow.output().addNew(buffer, flow);
+            if (length < flow.mtu() / 2) { // the stream has no more, so the datagram need not wait for the next turn
+                flow.output().flush(flow);
+            }
+            return isAdded ? length : 0;
         }
         return transmit(buffer, flow, isSetup);
     }
