@@ -45,10 +45,7 @@ final class NamedFile {
 
     /** Returns the length of the file, or {@link #GONE}. */
     long length() throws IOException {
-        final long address = status == null ? 0 : BufferUtil.address(status);
-        final long present =
-                address != 0 && Descriptors.identify(address + NAME_OFFSET, address) ? status.getLong(0) : 0;
-        Reference.reachabilityFence(status);
+        final long present = status == null ? 0 : identify();
         if (present != 0 && present == inode) {
             return status.getLong(Long.BYTES);
         }
@@ -60,6 +57,16 @@ final class NamedFile {
             return Files.size(path);
         } catch (final NoSuchFileException _) {
             return GONE;
+        }
+    }
+
+    /** Fills the status, and returns the inode, or 0 after an error. */
+    private long identify() {
+        try {
+            final long address = BufferUtil.address(status);
+            return Descriptors.identify(address + NAME_OFFSET, address) ? status.getLong(0) : 0;
+        } finally {
+            Reference.reachabilityFence(status);
         }
     }
 }

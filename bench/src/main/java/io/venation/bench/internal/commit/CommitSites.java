@@ -80,6 +80,7 @@ public final class CommitSites implements AutoCloseable {
         return folder.resolve(site.name()).resolve(variant.toString());
     }
 
+    @SuppressWarnings("EnumOrdinal") // any order gives different ports
     private int port(final Site site, final Port port) {
         return firstPort + 2 * port.ordinal() + site.ordinal();
     }

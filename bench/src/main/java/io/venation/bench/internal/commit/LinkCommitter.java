@@ -59,7 +59,7 @@ final class LinkCommitter implements Committer {
         return new LinkCommitter(
                 copy,
                 message -> producer.send(new ProducerRecord<>(topic, message)).get(),
-                producer::close);
+                producer);
     }
 
     @Override

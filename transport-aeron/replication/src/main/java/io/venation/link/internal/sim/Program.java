@@ -117,7 +117,7 @@ abstract class Program implements Trust, Turns {
     @Override
     public void standIn(final BooleanSupplier step) {
         if (isBetweenTurns && !mount.isKilled() && world.chance(50)) {
-            step.getAsBoolean();
+            final boolean _ = step.getAsBoolean(); // the next turn comes without a signal
         }
     }
 

@@ -29,6 +29,7 @@ final class DriverTurnsTest {
     private static final long HOUR_NS = TimeUnit.HOURS.toNanos(1);
 
     @Test
+    @SuppressWarnings("ThreadPriorityCheck") // the yield only makes an overlap more likely
     void shouldSendEachOfferAndNeverRunTheDriverTwiceAtOnce() throws Exception {
         final AtomicInteger offered = new AtomicInteger();
         final AtomicInteger sent = new AtomicInteger();
