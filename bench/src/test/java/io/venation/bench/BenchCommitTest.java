@@ -55,6 +55,8 @@ final class BenchCommitTest {
     @Tag("nightly")
     @CsvSource({
         "--clients=0, must be 1..256",
+        "--input=/dev/null, must be a regular file",
+        "--input=missing.txt, does not exist",
         "--quick --plot=a.svg, --plot needs --rates",
         "--variants=floor --clients=2, only one client"
     })

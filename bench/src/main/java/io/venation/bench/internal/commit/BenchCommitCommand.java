@@ -240,9 +240,9 @@ public final class BenchCommitCommand extends RoundsCommand {
         require(
                 Files.isDirectory(directory) && Files.isWritable(directory),
                 "--dir=" + directory + ": must be a folder that you can write");
-        require(
-                input == null || (Files.isRegularFile(input) && Files.size(input) <= Lines.FILE_LIMIT),
-                "--input=" + input + ": must be a file of up to 64 MiB");
+        if (input != null) {
+            Lines.check(input, this::require);
+        }
         require(
                 variants == null
                         || variants.stream().anyMatch(variant -> loads.stream().anyMatch(variant::takes)),

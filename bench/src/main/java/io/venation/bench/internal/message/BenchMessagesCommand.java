@@ -264,9 +264,9 @@ public final class BenchMessagesCommand extends RoundsCommand {
                 length -> requireRange("--sizes", length, Payload.MIN_LENGTH, MessageLimits.DEFAULT_MAX_LENGTH));
         rates.forEach(rate -> requireRange("--rates", rate, 1, 100_000));
         require(lossPercent >= 0 && lossPercent <= 20, "--loss=" + lossPercent + ": must be 0..20");
-        require(
-                input == null || (Files.isRegularFile(input) && Files.size(input) <= Lines.FILE_LIMIT),
-                "--input=" + input + ": must be a file of up to 64 MiB");
+        if (input != null) {
+            Lines.check(input, this::require);
+        }
         requireRange("--rounds", rounds, 1, 1_000);
         requireRange("--millis", millis, 1, 60_000);
         requireRange("--warm-up", warmUpSeconds, 0, 600);

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
@@ -20,7 +21,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Repeats a list of messages, each in an array of its own. The list should be much longer than a batch, which could otherwise compress it away. */
 public final class Lines implements Content {
     /** Bytes of the longest file. */
-    public static final int FILE_LIMIT = MessageLimits.DEFAULT_MAX_LENGTH * 4;
+    private static final int FILE_LIMIT = MessageLimits.DEFAULT_MAX_LENGTH * 4;
 
     private static final int GENERATED_COUNT = 32_000;
     private static final List<String> EVENTS =
@@ -33,6 +34,13 @@ public final class Lines implements Content {
 
     private Lines(final Stream<byte[]> lines) {
         this.lines = lines.toArray(byte[][]::new);
+    }
+
+    /** Passes each condition for the file of {@code --input} to {@code require}, with the error for a file that does not meet it. */
+    public static void check(final Path file, final BiConsumer<Boolean, String> require) throws IOException {
+        require.accept(Files.exists(file), "--input=" + file + ": does not exist");
+        require.accept(Files.isRegularFile(file), "--input=" + file + ": must be a regular file");
+        require.accept(Files.size(file) <= FILE_LIMIT, "--input=" + file + ": must be a file of up to 64 MiB");
     }
 
     /** Returns the lines of a file without their line feeds. Without a name, returns events in JSON, which are the same in each process. */
