@@ -291,7 +291,9 @@ final class MixedVersionsTest {
         assertEquals(all.toString(), output(Version.RELEASED, "link read ./orders"));
         writer.process().destroyForcibly().waitFor();
 
-        output(Version.RELEASED, "link verify ./orders");
+        if (hasEpochs()) { // earlier releases lack the command
+            output(Version.RELEASED, "link verify ./orders");
+        }
         output(Version.RELEASED, write, "last\n");
         assertEquals(all + "last\n", output(Version.RELEASED, "link read ./orders"));
         assertEquals(all + "last\n", output(Version.CURRENT, "link read ./orders"));
