@@ -270,7 +270,7 @@ abstract sealed class Segment implements AutoCloseable permits PaddedSegment, Pa
     final StoreException displacement() {
         return new StoreException(
                 path,
-                "was deleted or truncated while this process wrote to it. Check the journal: venation link verify "
+                "was deleted, replaced or changed while this process wrote to it. Check the journal: venation link verify "
                         + path.getParent());
     }
 

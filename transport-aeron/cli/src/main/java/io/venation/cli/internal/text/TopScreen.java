@@ -145,7 +145,7 @@ public final class TopScreen {
         final double newCount = count - previous.value(metric, "+Inf");
         final double sum = status.value(metric, "");
         return ROW.formatted(
-                metric.title() + ", mean",
+                metric.title() + " (count, mean time)",
                 seconds > 0 ? format(Metric.Unit.COUNT, Math.max(0, newCount) / seconds) : "",
                 format(
                         metric.unit(),

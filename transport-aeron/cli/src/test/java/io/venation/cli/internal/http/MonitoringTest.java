@@ -329,7 +329,7 @@ final class MonitoringTest {
                 run("", "top", "--at", "http://" + page("source") + "/", "--count", "1"),
                 "venation link source .*, running for .*",
                 "sent frames +0 +\\d",
-                "commit, mean +0 +[\\d.]+ m?s",
+                "commit \\(count, mean time\\) +0 +[\\d.]+ m?s",
                 "back-pressure +[\\d,]+ +[\\d,]+",
                 "rejected frames +0 +0",
                 "peer +connected +frames behind +messages behind +time behind",
