@@ -294,6 +294,7 @@ public final class PeerStatus {
         set(PeerEntryEncoder.isSourceEncodingOffset(), 0);
         hint(sequence);
         heard(nowMs);
+        signal();
     }
 
     /** Sets the end of the frames and messages that the peer has as a source. They do not count as replicated. */
@@ -302,6 +303,7 @@ public final class PeerStatus {
         set(PeerEntryEncoder.isSourceEncodingOffset(), 1);
         hint(sequence);
         heard(nowMs);
+        signal();
     }
 
     /** Notes a sign of life. */
@@ -318,6 +320,10 @@ public final class PeerStatus {
                     PeerEntryEncoder.isSourceEncodingOffset(),
                     sequence == 0 ? 0 : get(PeerEntryEncoder.isSourceEncodingOffset()));
         }
+    }
+
+    /** Wakes the threads that wait for a position. It must come last, because a position counts only after the sign of life. */
+    private void signal() {
         control.add(Gauge.CONFIRMATIONS, 1);
         Futex.wake(sitesWord);
     }
