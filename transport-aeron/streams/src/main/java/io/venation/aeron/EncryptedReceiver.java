@@ -7,6 +7,7 @@ import io.venation.aeron.internal.connection.StreamConnection;
 import io.venation.aeron.internal.connection.StreamNotice;
 import io.venation.aeron.internal.path.NetworkPaths;
 import io.venation.frame.PrintableText;
+import io.venation.internal.Loops;
 import io.venation.message.MessageLossHandler;
 import io.venation.security.CipherWarmUp;
 import io.venation.security.ConnectionKeys;
@@ -75,7 +76,7 @@ public final class EncryptedReceiver implements AutoCloseable {
         CipherWarmUp.start();
         final EncryptedReceiver receiver =
                 new EncryptedReceiver(plane, keys, NodeAddress.toListen(address, plane::doWork));
-        Thread.ofPlatform().daemon().name("venation-permissions").start(receiver::watch);
+        Thread.ofPlatform().daemon().name("venation-permissions").start(Loops.lasting(receiver::watch));
         return receiver;
     }
 

@@ -99,9 +99,14 @@ public final class MessagePublication implements MessagePublisher, AutoCloseable
         return outlet.isConnected();
     }
 
-    /** Returns true after {@link #close()}, or if Aeron has closed the stream. */
+    /** Returns true after {@link #close()}, after a {@link #failure()}, or if Aeron has closed the stream. */
     public boolean isClosed() {
-        return publication.isClosed();
+        return publication.isClosed() || sender.failure() != null;
+    }
+
+    /** Returns the unexpected error because of which offers return {@link Publication#CLOSED}, or null. */
+    public Throwable failure() {
+        return sender.failure();
     }
 
     /** Returns the caller's URI with the parameters that the profile has added. */

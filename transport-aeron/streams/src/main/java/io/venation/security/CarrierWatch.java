@@ -1,5 +1,6 @@
 package io.venation.security;
 
+import io.venation.internal.Loops;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
@@ -24,15 +25,17 @@ final class CarrierWatch {
 
     /** Starts a thread that watches until the condition is true. */
     static void start(final BooleanSupplier isClosed) {
-        Thread.ofPlatform().daemon().name("carrier-watch").start(() -> {
-            try {
-                for (Thread.sleep(INTERVAL); !isClosed.getAsBoolean(); Thread.sleep(INTERVAL)) {
-                    check(INTERVAL);
-                }
-            } catch (final InterruptedException e) {
-                Thread.currentThread().interrupt();
+        Thread.ofPlatform().daemon().name("carrier-watch").start(Loops.lasting(() -> watch(isClosed)));
+    }
+
+    private static void watch(final BooleanSupplier isClosed) {
+        try {
+            for (Thread.sleep(INTERVAL); !isClosed.getAsBoolean(); Thread.sleep(INTERVAL)) {
+                check(INTERVAL);
             }
-        });
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Synchronized, because all listeners of a process share the scheduler. Needs no class from the class path. */

@@ -1,5 +1,6 @@
 package io.venation.security;
 
+import io.venation.internal.Loops;
 import io.venation.security.ConnectionInput.Greeting;
 import io.venation.security.ConnectionInput.RefusedException;
 import io.venation.security.internal.HostAddresses;
@@ -12,6 +13,7 @@ import java.net.Socket;
 import java.security.SecureRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLException;
 import org.agrona.CloseHelper;
@@ -181,8 +183,9 @@ public final class SecureClient implements AutoCloseable {
         InetSocketAddress.createUnresolved(host, port); // checks the port
         keys.key();
         // The JVM polls the sockets of virtual threads in a native method, and then takes 0.3 s longer to exit.
-        Thread.ofPlatform().daemon().name("tls-client").start(() -> run(early));
-        Thread.ofPlatform().daemon().name("tls-timer").start(this::watch);
+        final AtomicReference<EarlySocket> first = new AtomicReference<>(early);
+        Thread.ofPlatform().daemon().name("tls-client").start(Loops.lasting(() -> run(first.getAndSet(null))));
+        Thread.ofPlatform().daemon().name("tls-timer").start(Loops.lasting(this::watch));
         SecureConnection.prepare();
         return this;
     }

@@ -1,5 +1,6 @@
 package io.venation.security;
 
+import io.venation.internal.Loops;
 import io.venation.security.ConnectionInput.Greeting;
 import io.venation.security.ConnectionInput.RefusedException;
 import io.venation.security.OpenHandshakes.Handshake;
@@ -148,9 +149,9 @@ public final class SecureListener implements AutoCloseable {
                     e);
         }
         final SecureListener listener = new SecureListener(server, selector, keys, handlers, clock, clientLimits);
-        Thread.ofPlatform().daemon().name("tls-accept").start(listener::accept);
+        Thread.ofPlatform().daemon().name("tls-accept").start(Loops.lasting(listener::accept));
         // Strangers can keep the carriers of virtual threads busy, and this thread ends their connections.
-        Thread.ofPlatform().daemon().name("tls-timer").start(listener::watch);
+        Thread.ofPlatform().daemon().name("tls-timer").start(Loops.lasting(listener::watch));
         CarrierWatch.start(() -> listener.isClosed);
         return listener;
     }

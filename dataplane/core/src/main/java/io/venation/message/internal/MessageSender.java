@@ -86,6 +86,7 @@ public final class MessageSender {
     private volatile boolean isStalled;
     private volatile boolean isScheduled;
     private volatile boolean isClosed;
+    private volatile Throwable failure;
     /** A message before this time belongs to a burst. */
     private volatile long burstEndNs;
 
@@ -371,7 +372,7 @@ public final class MessageSender {
             }
             return count;
         } catch (final RuntimeException | Error e) {
-            isClosed = true;
+            fail(e);
             isStopped = true;
             hasFailed = true;
             throw e;
@@ -419,6 +420,19 @@ public final class MessageSender {
     /** Refuses further messages. The accepted ones are still sent. Any thread. */
     public void closeInput() {
         isClosed = true;
+    }
+
+    /** Refuses further messages because of an unexpected error. Any thread. Allocates nothing. */
+    public void fail(final Throwable error) {
+        if (failure == null) {
+            failure = error;
+        }
+        isClosed = true;
+    }
+
+    /** Returns the error that has closed the sender, or null. It is set before an offer is refused. Any thread. */
+    public Throwable failure() {
+        return failure;
     }
 
     /** Returns whether the sender refuses all messages, after {@link #closeInput}, {@link #stop} or an error. Any thread. */

@@ -1,5 +1,6 @@
 package io.venation.message.internal;
 
+import io.venation.internal.Loops;
 import io.venation.internal.WakingThread;
 import java.util.Arrays;
 import java.util.concurrent.locks.LockSupport;
@@ -44,7 +45,7 @@ public final class SendingThread implements AutoCloseable {
     public SendingThread(final String name, final ErrorHandler errorHandler, final boolean isInvoked) {
         this.errorHandler = errorHandler;
         this.isInvoked = isInvoked;
-        thread = new WakingThread(name, this::run);
+        thread = new WakingThread(name, Loops.lasting(this::run));
     }
 
     /** Creates a sender that this thread serves. */

@@ -1,5 +1,6 @@
 package io.venation.kafka.internal;
 
+import io.venation.internal.Loops;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -29,8 +30,8 @@ public final class KafkaEndpoint implements AutoCloseable {
     private final MemoryBudget replyMemory = new MemoryBudget();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final ServerSocket server = new ServerSocket();
-    private final Thread acceptor = thread("accept", this::accept);
-    private final Thread timer = thread("timer", this::watch);
+    private final Thread acceptor = thread("accept", Loops.lasting(this::accept));
+    private final Thread timer = thread("timer", Loops.lasting(this::watch));
 
     /** Starts to listen. */
     public KafkaEndpoint(final KafkaOptions options) throws IOException {

@@ -1,6 +1,7 @@
 package io.venation.kafka.internal;
 
 import io.venation.hashing.Kernels;
+import io.venation.internal.Loops;
 import io.venation.journal.JournalControl;
 import io.venation.journal.JournalWatch;
 import io.venation.journal.internal.Gauge;
@@ -53,7 +54,7 @@ final class Topic implements AutoCloseable {
 
     private final Runnable onDemotion;
     private final JournalWatch watch;
-    private final Thread watcher = KafkaEndpoint.thread("watch", this::watch);
+    private final Thread watcher = KafkaEndpoint.thread("watch", Loops.lasting(this::watch));
     private final Map<Thread, BooleanSupplier> waiting = new ConcurrentHashMap<>();
     private volatile Progress progress;
     private volatile boolean isLost;

@@ -61,8 +61,8 @@ final class TopicWriter implements AutoCloseable {
     }
 
     private void onError(final Throwable error) {
-        topic.events.report(topic.name + ": the writer starts again after " + Topic.describe(error));
         writer.onError(error);
+        topic.events.report(topic.name + ": the writer starts again after " + Topic.describe(error));
     }
 
     /** Returns the offset of the first record, or throws the error for the client. */

@@ -1,5 +1,6 @@
 package io.venation.link.internal.aeron;
 
+import io.venation.internal.Loops;
 import io.venation.internal.Timers;
 import io.venation.journal.JournalWatch;
 import io.venation.link.internal.source.SourceStream;
@@ -22,7 +23,7 @@ final class WatchThread implements AutoCloseable {
     private final Consumer<BooleanSupplier> standIn;
     private final JournalWatch watch;
     private final Thread thread =
-            Thread.ofPlatform().daemon().name("venation-watch").unstarted(this::run);
+            Thread.ofPlatform().daemon().name("venation-watch").unstarted(Loops.lasting(this::run));
     private final Watched[] journals;
     private final BooleanSupplier sendAll = this::sendAll;
     private volatile boolean isClosed;

@@ -1,6 +1,7 @@
 package io.venation.link.internal.aeron;
 
 import io.venation.aeron.EmbeddedDriver;
+import io.venation.internal.Loops;
 import io.venation.link.internal.Worker;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +28,7 @@ final class WorkerThread implements Worker {
             tasks.add(task);
         }
         if (thread == null) {
-            thread = Thread.ofPlatform().daemon().name(name).start(this::serve);
+            thread = Thread.ofPlatform().daemon().name(name).start(Loops.lasting(this::serve));
         }
         LockSupport.unpark(thread);
     }
@@ -42,17 +43,18 @@ final class WorkerThread implements Worker {
                 LockSupport.park();
             } else {
                 run(task);
-                endedCount.incrementAndGet();
             }
         }
     }
 
     /** Later tasks must run, because the link waits for them. */
-    private static void run(final Runnable task) {
+    private void run(final Runnable task) {
         try {
             task.run();
         } catch (final RuntimeException | Error e) {
             EmbeddedDriver.logError(e);
+        } finally {
+            endedCount.incrementAndGet();
         }
     }
 

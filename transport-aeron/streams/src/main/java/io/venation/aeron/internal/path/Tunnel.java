@@ -3,6 +3,7 @@ package io.venation.aeron.internal.path;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.venation.internal.CallGate;
+import io.venation.internal.Loops;
 import io.venation.security.internal.TunnelEnd;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -120,7 +121,7 @@ final class Tunnel {
 
     private synchronized void start() {
         if (writer == null) {
-            writer = Thread.ofPlatform().daemon().name("tcp-tunnel").start(this::write);
+            writer = Thread.ofPlatform().daemon().name("tcp-tunnel").start(Loops.lasting(this::write));
         }
     }
 
