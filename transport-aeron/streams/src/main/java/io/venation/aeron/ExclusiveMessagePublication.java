@@ -19,7 +19,8 @@ import org.agrona.concurrent.SystemEpochClock;
  *
  * <p>The results are those of {@link MessagePublication}. Only one claim can be open, and no other message is accepted meanwhile.
  *
- * <p>One thread, but any thread may close it. Allocates nothing for a message.
+ * <p>One thread at a time: a call that meets one of another thread throws an {@link IllegalStateException}, and sends nothing. Any thread may
+ * close it. Allocates nothing for a message.
  */
 public final class ExclusiveMessagePublication implements MessagePublisher, AutoCloseable {
     private final MessageOutlet outlet;
@@ -39,9 +40,23 @@ public final class ExclusiveMessagePublication implements MessagePublisher, Auto
         calls = new StreamCalls(outlet.client, this::release);
     }
 
-    /** Costs one fence, and the end of the call none. No call blocks, so {@link #close} can wait for it. */
+    /** Returns false after the close. */
     private boolean enter() {
-        isInCall.set(true);
+        if (tryEnter()) {
+            return true;
+        }
+        if (isClosing) {
+            return false;
+        }
+        throw new IllegalStateException(
+                "two threads use an exclusive publication at the same time. Give each its own, or use addMessagePublication");
+    }
+
+    /** Costs one atomic exchange, and the end of the call none. No call blocks, so other threads can wait for it. */
+    private boolean tryEnter() {
+        if (isInCall.getAndSet(true)) {
+            return false;
+        }
         if (isClosing) {
             isInCall.setRelease(false);
             return false;
@@ -74,12 +89,16 @@ public final class ExclusiveMessagePublication implements MessagePublisher, Auto
     }
 
     private void end(final int length, final boolean isCommitted) {
-        if (enter()) { // otherwise close() has reported the open claim
-            try {
-                sender.end(length, isCommitted);
-            } finally {
-                isInCall.setRelease(false);
+        while (!tryEnter()) { // the claim is accepted, so only the other thread gets an error
+            if (isClosing) {
+                return; // close() has reported the open claim
             }
+            LockSupport.parkNanos(1);
+        }
+        try {
+            sender.end(length, isCommitted);
+        } finally {
+            isInCall.setRelease(false);
         }
     }
 
