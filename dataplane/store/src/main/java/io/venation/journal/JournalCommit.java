@@ -4,6 +4,7 @@ import io.venation.store.StoreException;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
@@ -28,7 +29,11 @@ public final class JournalCommit implements Agent {
     private long checkedNs;
     private long failedNs;
     private volatile IOException failure;
+    /** Is set before the writer refuses a frame, so that its user can read the reason. */
+    private volatile StoreException stopReason;
+
     private volatile boolean isStopped;
+    private volatile LongPredicate holds = _ -> false;
     private final Runnable beforeStop;
 
     /**
@@ -65,12 +70,14 @@ public final class JournalCommit implements Agent {
             return 0;
         }
         try {
-            final StoreException obstacle = journal.obstacle();
+            final StoreException obstacle = stopReason == null ? journal.obstacle() : stopReason;
             if (obstacle != null) {
-                beforeStop.run();
-                journal.stopAppends();
-                journal.force();
-                return stop(obstacle);
+                stopAppends(obstacle);
+                if (journal.force() > 0) {
+                    onDurable.run();
+                }
+                failure = null;
+                return holds.test(nowNs) ? 0 : stop();
             }
             final long frameCount = nowNs - retainedNs >= RETENTION_INTERVAL_NS ? forceAndRetain(nowNs) : force();
             if (nowNs - checkedNs >= CHECK_NS) {
@@ -80,9 +87,8 @@ public final class JournalCommit implements Agent {
             failure = null;
             return frameCount > 0 ? 1 : 0;
         } catch (final StoreException e) { // no retry brings a file or a frame back
-            beforeStop.run();
-            journal.stopAppends();
-            return stop(e);
+            stopAppends(e);
+            return stop();
         } catch (final IOException e) {
             failure = e;
             failedNs = nowNs;
@@ -107,8 +113,22 @@ public final class JournalCommit implements Agent {
         onDurable = action;
     }
 
-    private int stop(final StoreException reason) {
-        failure = reason;
+    /** Lets a writer that must stop keep the journal while a condition holds, for the link's own classes. The argument is the time in ns. */
+    public void holdWhile(final LongPredicate condition) {
+        holds = condition;
+    }
+
+    private void stopAppends(final StoreException reason) {
+        final boolean isFirst = stopReason == null;
+        stopReason = reason;
+        if (isFirst) {
+            beforeStop.run();
+            journal.stopAppends();
+        }
+    }
+
+    private int stop() {
+        failure = null;
         isStopped = true;
         journal.release();
         return 1;
@@ -138,12 +158,13 @@ public final class JournalCommit implements Agent {
     }
 
     /**
-     * Returns the error that prevents new frames from becoming durable.
+     * Returns the error that prevents new frames from becoming durable, or the reason for which the writer stops.
      *
      * @return the error, or null if the last force has succeeded. Any thread.
      */
     public IOException failure() {
-        return failure;
+        final IOException last = failure;
+        return last == null ? stopReason : last;
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.venation.journal.internal.Timing;
 import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.control.ControlMap;
 import io.venation.journal.internal.control.ControlPosition;
+import io.venation.journal.internal.control.ControlSignal;
 import io.venation.journal.internal.state.StateKeeper;
 import io.venation.nativehash.internal.Futex;
 import io.venation.receipt.Digest;
@@ -171,6 +172,12 @@ public final class JournalControl implements JournalView, AutoCloseable {
         if (!state.role().isCopy()) {
             peers.correctHints(state.epoch().id());
         }
+    }
+
+    /** Returns the signal for the changes that this process makes, for the link's own classes. */
+    @Override
+    public ControlSignal signal() {
+        return hints.signal;
     }
 
     /** Returns a number that shows or triggers work of the link. */
@@ -454,6 +461,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
     void durable(final long sequence, final byte[] head) {
         hints.durable.set(sequence, head);
         Futex.wake(hints.durable.wordAddress());
+        hints.signal.send(ControlSignal.Change.DURABLE);
     }
 
     /**
@@ -466,7 +474,7 @@ public final class JournalControl implements JournalView, AutoCloseable {
         final ControlPosition position = isCopy() ? hints.written : hints.durable;
         final long word = position.word();
         if (readable() <= sequence) {
-            ControlMap.await(position.wordAddress(), word, timeoutNs);
+            hints.await(position.wordAddress(), word, timeoutNs);
         }
     }
 

@@ -5,6 +5,7 @@ import io.venation.frame.PrintableText;
 import io.venation.journal.internal.Alert;
 import io.venation.journal.internal.Gauge;
 import io.venation.journal.internal.JournalView;
+import io.venation.journal.internal.control.ControlSignal;
 import io.venation.nativehash.internal.Futex;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -326,6 +327,7 @@ public final class PeerStatus {
     private void signal() {
         control.add(Gauge.CONFIRMATIONS, 1);
         Futex.wake(sitesWord);
+        control.signal().send(ControlSignal.Change.CONFIRMED);
     }
 
     /** Returns whether {@link #durable()} is the end that the peer has announced as a source. */

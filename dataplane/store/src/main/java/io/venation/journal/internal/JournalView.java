@@ -1,6 +1,7 @@
 package io.venation.journal.internal;
 
 import io.venation.journal.SegmentHeader;
+import io.venation.journal.internal.control.ControlSignal;
 import java.io.IOException;
 import java.util.UUID;
 
@@ -11,6 +12,8 @@ public interface JournalView {
     SiteState state();
 
     SiteState reloadState() throws IOException;
+
+    ControlSignal signal();
 
     long generation();
 

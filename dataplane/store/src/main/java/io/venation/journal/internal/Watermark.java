@@ -1,5 +1,6 @@
 package io.venation.journal.internal;
 
+import io.venation.journal.internal.control.ControlSignal;
 import java.util.UUID;
 
 /**
@@ -62,6 +63,7 @@ public final class Watermark {
     /** Stores at a copy what its source has announced in an epoch. The watermark does not fall. */
     public static void onAnnounced(final JournalView control, final long sequence, final UUID epochId) {
         control.set(Gauge.SOURCE_WATERMARK, pack(Math.min(Math.max(sequence, of(control)), ALL), epochId));
+        control.signal().send(ControlSignal.Change.CONFIRMED);
     }
 
     private static long pack(final long sequence, final UUID epochId) {

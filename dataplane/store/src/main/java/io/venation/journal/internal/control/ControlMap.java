@@ -90,6 +90,7 @@ public final class ControlMap implements AutoCloseable {
     public final MemorySegment memory;
     public final ControlPosition written;
     public final ControlPosition durable;
+    public final ControlSignal signal;
     private final Arena arena = Arena.ofShared();
     private final Path directory;
     private final Object fileKey;
@@ -98,6 +99,7 @@ public final class ControlMap implements AutoCloseable {
             throws IOException {
         this.directory = directory;
         fileKey = StoreFiles.fileKey(directory.resolve(NAME));
+        signal = ControlSignal.of(fileKey);
         memory = channel.map(mode, 0, LENGTH, arena);
         written = new ControlPosition(memory, WRITTEN_OFFSET);
         durable = new ControlPosition(memory, DURABLE_OFFSET);
@@ -140,8 +142,12 @@ public final class ControlMap implements AutoCloseable {
     }
 
     public void stamp(final long commit) {
+        final boolean isNew = stamp() != commit;
         set(STAMP_OFFSET, commit);
         set(STAMP_CHECK_OFFSET, ~commit);
+        if (isNew) {
+            signal.send(ControlSignal.Change.STATE);
+        }
     }
 
     public long roleHint() {
@@ -288,8 +294,14 @@ public final class ControlMap implements AutoCloseable {
         LONG.getAndAdd(memory, offset, count);
     }
 
-    public static void await(final long address, final long word, final long timeoutNs) {
-        if (!Futex.await(address, (int) word, timeoutNs)) {
+    /** Sleeps until the word at an address is woken, unless it has changed. */
+    public void await(final long address, final long word, final long timeoutNs) {
+        if (VirtualWaits.isNeeded()) {
+            VirtualWaits.await(
+                    new VirtualWaits.Expectation(signal, address - memory.address(), word, 0),
+                    timeoutNs,
+                    ns -> await(address, word, ns));
+        } else if (!Futex.await(address, (int) word, timeoutNs)) {
             LockSupport.parkNanos(timeoutNs / POLL_DIVISOR);
         }
     }
@@ -297,7 +309,12 @@ public final class ControlMap implements AutoCloseable {
     /** Sleeps until the word at an offset is woken, unless it or a second one has changed. */
     public void await(
             final long offset, final long word, final long otherOffset, final long otherWord, final long timeoutNs) {
-        if (!Futex.await(
+        if (VirtualWaits.isNeeded()) {
+            VirtualWaits.await(
+                    new VirtualWaits.Expectation(signal, offset, word, otherWord),
+                    timeoutNs,
+                    ns -> await(offset, word, otherOffset, otherWord, ns));
+        } else if (!Futex.await(
                 memory.address() + offset, (int) word, memory.address() + otherOffset, (int) otherWord, timeoutNs)) {
             LockSupport.parkNanos(timeoutNs / POLL_DIVISOR);
         }

@@ -1,0 +1,64 @@
+package io.venation.journal.internal.control;
+
+import java.lang.ref.WeakReference;
+import java.util.Map;
+import java.util.WeakHashMap;
+import org.agrona.collections.ArrayUtil;
+
+/**
+ * Tells the threads of this process about the changes that it makes to one control file. All mappings of the file share this object. Unlike
+ * a futex, it lets a thread wait for several causes, and for an interrupt. Any thread.
+ */
+public final class ControlSignal {
+    /** Names what has changed. */
+    public enum Change {
+        /** The end of the frames that are durable at this site. */
+        DURABLE,
+        /** The position of another site, or the watermark that it has announced. */
+        CONFIRMED,
+        /** The role, the epoch or another part of the state. */
+        STATE
+    }
+
+    /** Runs in the thread that has made a change, which can hold locks of the journal. So it may only wake other threads. */
+    @FunctionalInterface
+    public interface Listener {
+        void onChange(Change change);
+    }
+
+    private static final Map<Object, WeakReference<ControlSignal>> BY_FILE = new WeakHashMap<>();
+
+    /** Keeps the entry of this object in the map. */
+    private final Object fileKey;
+
+    private volatile Listener[] listeners = {};
+
+    private ControlSignal(final Object fileKey) {
+        this.fileKey = fileKey;
+    }
+
+    static ControlSignal of(final Object fileKey) {
+        synchronized (BY_FILE) {
+            final WeakReference<ControlSignal> entry = BY_FILE.remove(fileKey);
+            final ControlSignal known = entry == null ? null : entry.get();
+            final ControlSignal signal = known == null ? new ControlSignal(fileKey) : known;
+            BY_FILE.put(signal.fileKey, new WeakReference<>(signal));
+            return signal;
+        }
+    }
+
+    public synchronized void add(final Listener listener) {
+        listeners = ArrayUtil.add(listeners, listener);
+    }
+
+    public synchronized void remove(final Listener listener) {
+        listeners = ArrayUtil.remove(listeners, listener);
+    }
+
+    /** Calls the listeners after a change. Allocates nothing. */
+    public void send(final Change change) {
+        for (final Listener listener : listeners) {
+            listener.onChange(change);
+        }
+    }
+}
