@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link ResultCode#BACK_PRESSURED}: the queue is full. Idle and offer again.
  *   <li>{@link ResultCode#DISK_FULL}, {@link ResultCode#DISK_FAILED}: offer again later. The writer keeps the messages that it has
  *       accepted, and retries them.
- *   <li>{@link ResultCode#CLOSED}: open another writer.
+ *   <li>{@link ResultCode#CLOSED}: open another writer. Unless the caller has closed this one, {@link #failure()} has the reason.
  * </ul>
  *
  * <p>A message can have a <i>position</i> in the caller's own input, such as a file offset. Both become durable together. A caller
@@ -243,7 +243,7 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
         return writer.tracker.writtenCount();
     }
 
-    /** Returns whether offers return {@link ResultCode#CLOSED}, after {@link #close()} or an unexpected error. */
+    /** Returns whether offers return {@link ResultCode#CLOSED}, after {@link #close()}, a change of the role or an unexpected error. */
     public boolean isClosed() {
         return sender.isClosed();
     }
@@ -258,7 +258,7 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
         return writer.outlet.state();
     }
 
-    /** Returns the error that prevents written messages from becoming durable, or null. The writer repeats an fsync every second. */
+    /** Returns why the writer has closed itself, or why written messages do not become durable, or null. It repeats a failed fsync every second. */
     public IOException failure() {
         return writer.failure();
     }
@@ -269,8 +269,8 @@ public final class LinkMessageWriter implements MessagePublisher, AutoCloseable 
     }
 
     /**
-     * Writes all accepted messages, forces them to disk, and releases the journal. It does not wait for other sites. The
-     * acknowledgements keep their last values.
+     * Writes all accepted messages, forces them to disk, and releases the journal. The acknowledgements keep their last values.
+     * It waits for other sites only if a switchover has stopped the writer, and then for at most 3 s.
      *
      * @throws IOException if an accepted message is not durable, because the disk is full or fails, or a claim stays open for 5 s.
      *                     The journal is released in this case too.

@@ -54,6 +54,7 @@ public final class LinkWriter implements AutoCloseable {
         this.journal = journal;
         tracker = new CommitTracker(journal.control(), acknowledgement);
         commit = new JournalCommit(journal, retention, SystemNanoClock.INSTANCE);
+        commit.holdWhile(tracker::holdsSwitchover);
         sealer = new FrameSealer(kernels, journal.suite(), true);
     }
 

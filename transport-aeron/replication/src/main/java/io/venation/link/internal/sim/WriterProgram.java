@@ -27,6 +27,7 @@ final class WriterProgram extends Program {
     static final int LONGEST = 40_000;
 
     private static final int QUEUE_LENGTH = 1 << 17;
+    private static final long SWITCHOVER_MS = 2_000;
 
     /** A batch that waits for its outcome, as with Kafka's acks=1 or acks=all. */
     private record Request(long first, long end, boolean needsWatermark) {}
@@ -43,6 +44,8 @@ final class WriterProgram extends Program {
     private Reign reign;
     private int remaining;
     private long offerMs;
+    private long runningMs;
+    private boolean hasStopped;
     private long next;
     private long acknowledged;
     private StreamEnd watermark = StreamEnd.empty(0);
@@ -72,6 +75,7 @@ final class WriterProgram extends Program {
                 sending,
                 () -> {}));
         writer.logTo(this::log);
+        runningMs = world.nowMs();
         batches = world.producers.isEmpty() ? null : new BatchWriter(directory, writer, env.clock());
         next = writer.recovered.number();
         last = world.messages.get(writer.recovered.position());
@@ -117,11 +121,30 @@ final class WriterProgram extends Program {
         if (!mount.isKilled()) {
             checkAcknowledgements();
             checkRequests();
+            checkSwitchover();
         }
         if (writer.failure() != null && !lastWords.equals(writer.failure().getMessage())) {
             log(writer.failure().getMessage());
         }
-        return writer.sender.isClosed() && world.chance(5) ? -1 : work;
+        return writer.sender.isClosed() && !writer.isHolding() && world.chance(5) ? -1 : work;
+    }
+
+    /** A writer that a switchover stops has a reason, and leaves a message in doubt only after it has waited for the other sites. */
+    private void checkSwitchover() {
+        if (!writer.sender.isClosed()) {
+            runningMs = world.nowMs();
+        } else if (writer.failure() == null) {
+            world.fail(this + " refuses messages without a reason");
+        } else if (writer.isStopped() && !hasStopped) {
+            hasStopped = true;
+            if (writer.journal.control().state().role().successor() != null
+                    && writer.failure().getMessage().contains("link promote")
+                    && world.nowMs() - runningMs < SWITCHOVER_MS
+                    && acknowledged < writer.tracker.writtenCount()
+                    && writer.tracker.writtenCount() > writer.recovered.number()) {
+                world.fail(this + " leaves message " + acknowledged + " in doubt in a switchover");
+            }
+        }
     }
 
     /** The last producer is rare, so the retention deletes its batches. */

@@ -2,7 +2,9 @@ package io.venation.link.internal.write;
 
 import io.venation.internal.Timers;
 import io.venation.journal.JournalControl;
+import io.venation.journal.internal.Role;
 import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Watermark;
 import io.venation.link.Acknowledgement;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.message.internal.StreamEnd;
@@ -28,6 +30,9 @@ public final class CommitTracker {
     /** The source ends a pause. If it cannot do that, the pause prolongs a long wait by at most a sixteenth. */
     private static final int PAUSE_DIVISOR = 16;
 
+    /** A site that lacks the last messages for longer does not delay a switchover further. The original waits for its writer for 8 s. */
+    private static final long HOLD_NS = TimeUnit.SECONDS.toNanos(3);
+
     private final JournalControl control;
     private final Acknowledgement acknowledgement;
     private final UUID epochId;
@@ -42,7 +47,13 @@ public final class CommitTracker {
     private volatile long marked;
 
     private volatile long written;
+    private volatile long writtenTicket;
+    private volatile boolean followsAlone;
     private volatile boolean isClosed;
+
+    // of the thread that commits
+    private boolean isHolding;
+    private long holdEndNs;
 
     /** Tracks a byte stream. Each frame counts as a message, and its ticket is the next sequence. */
     public CommitTracker(final JournalControl control, final Acknowledgement acknowledgement) throws IOException {
@@ -74,13 +85,53 @@ public final class CommitTracker {
         return switch (acknowledgement) {
             case Acknowledgement.Written _ -> control.written();
             case Acknowledgement.Durable _ -> control.durable();
-            case Acknowledgement.Replicated(int sites) -> control.replicated(sites, epochId);
+            case Acknowledgement.Replicated(int sites) -> Math.max(control.replicated(sites, epochId), waived());
         };
+    }
+
+    /** Lets durable messages count as replicated while the operator lets this original continue {@linkplain Watermark#isAlone alone}. */
+    public void followAlone() {
+        followsAlone = true;
+    }
+
+    /** Returns the end of the frames that need no other site. */
+    private long waived() {
+        if (!followsAlone) {
+            return 0;
+        }
+        final long end = control.durable(); // first, because another epoch can have other frames
+        final SiteState state = control.state();
+        return isInOwnEpoch(state) && (state.watermark != Watermark.ALL || Watermark.isAlone(state))
+                ? Math.min(end, state.watermark)
+                : 0;
+    }
+
+    /**
+     * Returns whether a writer that has stopped for a switchover should keep the journal, because its last messages are pending. The next
+     * epoch then begins after their acknowledgement, and so cannot overtake it.
+     */
+    public boolean holdsSwitchover(final long nowNs) {
+        holdEndNs = isHolding ? holdEndNs : nowNs + HOLD_NS;
+        isHolding = control.state().role() instanceof Role.HandingOver
+                && nowNs - holdEndNs < 0
+                && outcome(lastTicket()) == Outcome.PENDING;
+        return isHolding;
+    }
+
+    /** Returns the last result of {@link #holdsSwitchover}. */
+    boolean isHolding() {
+        return isHolding;
+    }
+
+    /** Returns the ticket of the last written message. */
+    long lastTicket() {
+        return countsFrames ? control.written() : writtenTicket;
     }
 
     /** Records what the frames before a sequence contain. */
     void onWritten(final long sequence, final long ticket, final long count, final long position) {
         written = count;
+        writtenTicket = ticket;
         durable.add(sequence, ticket, count, position);
         acknowledged.add(sequence, ticket, count, position);
         marked = sequence;
@@ -240,6 +291,11 @@ public final class CommitTracker {
         } finally {
             isWatched.set(false);
         }
+    }
+
+    /** Returns whether the outcomes are final. */
+    public boolean isClosed() {
+        return isClosed;
     }
 
     /** Reads the journal for the last time, and ends all waits. */

@@ -40,9 +40,6 @@ public final class JournalWriter implements AutoCloseable {
     private final Path directory;
     private final JournalCommit commit;
 
-    /** An unexpected error that has ended one of the threads. */
-    private volatile IOException fatal;
-
     private boolean isDrained;
 
     /**
@@ -81,6 +78,7 @@ public final class JournalWriter implements AutoCloseable {
                         directory, "cannot record its acknowledgement, because the disk is full. Free space");
             }
             commit = new JournalCommit(journal, retention, options.nanoClock(), this::drain);
+            commit.holdWhile(tracker::holdsSwitchover);
             outlet = new JournalOutlet(journal, recovered, tracker, options.nanoClock(), onWritten);
             sender = writingThread.add(
                     new MessageEncoder(
@@ -115,6 +113,11 @@ public final class JournalWriter implements AutoCloseable {
         return commit.isStopped();
     }
 
+    /** Returns whether the last {@link #commit} has kept the journal only to wait for other sites. */
+    public boolean isHolding() {
+        return tracker.isHolding() && !commit.isStopped() && commit.failure() instanceof StoreException;
+    }
+
     /** See {@link JournalCommit#logTo}. */
     public void logTo(final Consumer<String> log) {
         commit.logTo(log);
@@ -128,16 +131,20 @@ public final class JournalWriter implements AutoCloseable {
 
     /** Returns the error that prevents accepted messages from becoming durable, or null. */
     public IOException failure() {
-        final IOException failure = fatal != null ? fatal : commit.failure();
+        final IOException failure = sender.failure() != null ? fatal() : commit.failure();
         return failure == null && sender.overdueClaim(MessageSender.CLAIM_PATIENCE_NS) >= 0
                 ? new StoreException(directory, MessageSender.ABANDONED_CLAIM)
                 : failure;
     }
 
-    /** Stops the writer after an unexpected error of one of its threads. */
+    private IOException fatal() {
+        final Throwable error = sender.failure();
+        return new IOException(directory + ": the writer has stopped after " + error + ". Open it again", error);
+    }
+
+    /** Stops the writer after an unexpected error of one of its threads. The heap can be full, so it allocates nothing before that. */
     public void onError(final Throwable error) {
-        fatal = new IOException(directory + ": the writer has stopped after " + error + ". Open it again", error);
-        sender.closeInput();
+        sender.fail(error);
         tracker.close();
     }
 
@@ -167,8 +174,8 @@ public final class JournalWriter implements AutoCloseable {
         final boolean isWritten = writeBacklog();
         journal.control().requireInPlace();
         journal.force();
-        if (fatal != null) {
-            throw new IOException(fatal.getMessage(), fatal.getCause()); // the caller can be throwing that one
+        if (sender.failure() != null) {
+            throw fatal();
         }
         if (!isWritten) {
             final String remedy = outlet.state() == 0

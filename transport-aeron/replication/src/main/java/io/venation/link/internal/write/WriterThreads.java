@@ -2,6 +2,7 @@ package io.venation.link.internal.write;
 
 import io.venation.internal.Timers;
 import io.venation.internal.WakingThread;
+import io.venation.journal.internal.control.ControlSignal;
 import io.venation.link.Acknowledgement;
 import io.venation.message.internal.SendingThread;
 import java.nio.file.Path;
@@ -13,7 +14,7 @@ import org.agrona.ErrorHandler;
  * Runs the stages of a {@link JournalWriter}. At low rates, the commit thread does all of them: it appends, forces, and sends for a source
  * in this process. Messages that arrive meanwhile share the next frame. With a backlog, the writing thread appends beside the forces.
  *
- * <p>Without messages, the commit thread only looks for a change of the role, five times a second.
+ * <p>Without messages, the commit thread only looks whether another process has changed the role, five times a second.
  */
 public final class WriterThreads implements AutoCloseable {
     private static final long IDLE_NS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -22,6 +23,7 @@ public final class WriterThreads implements AutoCloseable {
 
     private final ErrorHandler errorHandler;
     private final WakingThread committing = new WakingThread("venation-link-commit", this::run);
+    private final ControlSignal.Listener listener = this::onChange;
     private JournalWriter writer;
     private Runnable afterCommit;
     /** Null before the start. */
@@ -54,7 +56,14 @@ public final class WriterThreads implements AutoCloseable {
         if (!(acknowledgement instanceof Acknowledgement.Written)) { // its messages must not wait for a force
             writing.delegate(this::wake);
         }
+        writer.journal.control().signal().add(listener);
         committing.start();
+    }
+
+    private void onChange(final ControlSignal.Change change) {
+        if (change == ControlSignal.Change.STATE) {
+            wake();
+        }
     }
 
     /** Requests another turn of the commit thread. Any thread. */
@@ -73,19 +82,22 @@ public final class WriterThreads implements AutoCloseable {
                 if (writer.isStopped()) {
                     local.removeWriter(this);
                 }
-                if (!hasWork && !committing.isClosed()) {
+                if (writer.isHolding()) {
+                    writer.tracker.await(writer.tracker.lastTicket(), IDLE_NS);
+                } else if (!hasWork && !committing.isClosed()) {
                     LockSupport.parkNanos(Timers.ns(IDLE_NS));
                 }
-            } while (!committing.isClosed());
-        } catch (final RuntimeException | Error e) {
+            } while (!committing.isClosed() || writer.isHolding());
+        } catch (final InterruptedException | RuntimeException | Error e) {
             errorHandler.onError(e);
         } finally {
+            writer.journal.control().signal().remove(listener);
             writing.delegate(null);
             local.removeWriter(this);
         }
     }
 
-    /** Waits for the last turns, even if the caller is interrupted. */
+    /** Waits for the last turns, even if the caller is interrupted. During a switchover, they wait for the acknowledgements. */
     @Override
     public void close() {
         writing.close();
