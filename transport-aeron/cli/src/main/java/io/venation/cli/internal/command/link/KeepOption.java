@@ -2,10 +2,8 @@ package io.venation.cli.internal.command.link;
 
 import io.venation.cli.Console;
 import io.venation.journal.Retention;
-import io.venation.tuning.internal.Units;
-import java.time.Duration;
+import io.venation.link.internal.RetentionText;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -14,9 +12,6 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Defines {@code --keep} for the commands that write to a journal. */
 final class KeepOption {
-    /** A number with only an m. It means megabytes here, but minutes in other options. */
-    private static final Pattern AMBIGUOUS = Pattern.compile("(\\P{L}+)[mM]");
-
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -33,7 +28,7 @@ final class KeepOption {
 
     Retention retention() {
         for (final String text : spec.findOption("--keep").originalStringValues()) {
-            final Matcher value = AMBIGUOUS.matcher(text);
+            final Matcher value = RetentionText.AMBIGUOUS.matcher(text);
             if (value.matches() && !hasWarned) {
                 hasWarned = true;
                 final String number = value.group(1).strip();
@@ -50,16 +45,11 @@ final class KeepOption {
     static final class Converter implements ITypeConverter<Retention> {
         @Override
         public Retention convert(final String text) {
-            final long bytes = Units.bytes(text, Units.DECIMAL).orElse(0);
-            if (bytes > 0 && text.chars().anyMatch(Character::isLetter)) { // a number alone can also mean days
-                return new Retention(bytes, Long.MAX_VALUE);
+            final Retention retention = RetentionText.parse(text);
+            if (retention == null) {
+                throw new TypeConversionException(RetentionText.RULE + ", not '" + text + "'");
             }
-            final long ageMs = Units.duration(text).map(Duration::toMillis).orElse(0L);
-            if (ageMs == 0 || AMBIGUOUS.matcher(text).matches()) {
-                throw new TypeConversionException(
-                        "must be an age like 30min, 12h or 7d, or a size like 500MB or 1.5TB, not '" + text + "'");
-            }
-            return new Retention(Long.MAX_VALUE, ageMs);
+            return retention;
         }
     }
 }

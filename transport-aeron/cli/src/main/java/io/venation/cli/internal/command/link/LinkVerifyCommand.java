@@ -10,17 +10,13 @@ import io.venation.journal.JournalControl;
 import io.venation.link.ConsumerStatus;
 import io.venation.link.internal.scrub.Gaps;
 import io.venation.link.internal.scrub.Verification;
-import io.venation.link.internal.site.SiteLocks;
+import io.venation.link.internal.site.Repairs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
-import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.SystemEpochClock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -33,25 +29,16 @@ import picocli.CommandLine.Parameters;
                         + " The exit code is 1 if damage remains.",
         footer = {"", "Example:", "  venation link verify /srv/orders"})
 public final class LinkVerifyCommand extends StorageCommand {
-    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** A repair that has not advanced for so long has found no site with the frame. */
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(8);
-
     @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the journal.")
     private Path directory;
 
     @Override
     protected int run() throws IOException {
         Signals.defer();
-        final Verification found = verify();
-        Verification result = found;
-        while (!result.damaged().isEmpty() && repair(result.damaged())) {
-            final Verification before = result;
-            result = verify();
-            if (result.damaged().equals(before.damaged())) {
-                break;
-            }
-        }
+        final Verification found = Verification.run(directory, kernels(), SystemEpochClock.INSTANCE);
+        final Verification result = new Repairs<RuntimeException>(
+                        directory, kernels(), console()::error, LinkVerifyCommand::pause)
+                .await(found);
         final List<ConsumerStatus> consumers = damagedConsumers();
         consumers.forEach(consumer -> console().error(directory + ": " + consumer.failure()));
         print(
@@ -73,51 +60,9 @@ public final class LinkVerifyCommand extends StorageCommand {
         }
     }
 
-    private Verification verify() throws IOException {
-        return Verification.run(directory, kernels(), SystemEpochClock.INSTANCE);
-    }
-
-    /** Requests each frame from the running link in turn. Returns false if there is none. */
-    private boolean repair(final List<Long> damaged) throws IOException {
-        try (JournalControl control = JournalControl.open(directory)) {
-            if (!control.isWritable() || !(isConnected(control) || SiteLocks.isHeld(directory, SiteLocks.RUN))) {
-                return false;
-            }
-            console().error("waiting while the link repairs the journal from frame " + damaged.getFirst() + " on");
-            for (final long sequence : damaged) {
-                if (sequence < control.durable()) {
-                    control.damaged(sequence);
-                    awaitProgress(control::damaged, () -> control.damaged() == JournalControl.NOT_DAMAGED);
-                } else {
-                    awaitProgress(control::durable, () -> control.durable() >= control.expectedEnd());
-                }
-                if (!isConnected(control)) {
-                    break;
-                }
-            }
-            return true;
-        }
-    }
-
-    private static boolean isConnected(final JournalControl control) {
-        final long nowMs =
-                SystemEpochClock.INSTANCE.time(); // a sink that needs a damaged frame connects again and again
-        return control.peers().stream()
-                .anyMatch(peer ->
-                        peer.isStreaming() || nowMs - peer.heardMs() < TimeUnit.NANOSECONDS.toMillis(PATIENCE_NS));
-    }
-
-    /** Waits until a repair is done, or stands still. Readers report a frame again, so only a new position counts as progress. */
-    private static void awaitProgress(final LongSupplier position, final BooleanSupplier isDone) {
-        final LongHashSet seen = new LongHashSet();
-        long advancedNs = System.nanoTime();
-        while (!isDone.getAsBoolean() && System.nanoTime() - advancedNs < PATIENCE_NS) {
-            if (!Signals.pause(POLL_NS)) {
-                throw new CommandFailure("interrupted. The link continues the repair");
-            }
-            if (seen.add(position.getAsLong())) {
-                advancedNs = System.nanoTime();
-            }
+    private static void pause(final long pauseNs) {
+        if (!Signals.pause(pauseNs)) {
+            throw new CommandFailure("interrupted. The link continues the repair");
         }
     }
 
@@ -156,7 +101,7 @@ public final class LinkVerifyCommand extends StorageCommand {
             if (rollback != null) {
                 return ". " + rollback;
             }
-            return (isConnected(control)
+            return (Repairs.isConnected(control)
                             ? ", and no connected site has sent it. If another site has it, connect that site"
                             : ", and no site is connected. If another site has it, start the link at both sites")
                     + ", and run this command again. Otherwise "
