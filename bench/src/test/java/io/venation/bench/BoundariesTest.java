@@ -74,6 +74,7 @@ final class BoundariesTest {
             "transfer",
             "peer",
             "link",
+            "log",
             "kafka",
             "host",
             "cli",

@@ -2,6 +2,7 @@ package io.venation.message.internal;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.venation.message.MessageAttributes;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -28,7 +29,7 @@ public final class BatchEntries {
         this.bytes = bytes;
     }
 
-    /** Begins a message with {@linkplain AttributeLayout attributes}. */
+    /** Begins a message with {@linkplain AttributeLayout attributes}. The timestamp can be {@link MessageAttributes#NO_TIMESTAMP}. */
     public void begin(
             final long timestampMs,
             final DirectBuffer key,
@@ -38,9 +39,10 @@ public final class BatchEntries {
         highestTimestampMs = Math.max(highestTimestampMs, timestampMs);
         final int optional =
                 (keyLength < 0 ? 0 : AttributeLayout.KEY) | (headerCount == 0 ? 0 : AttributeLayout.HEADERS);
-        attributes.putByte(0, (byte) (AttributeLayout.TIMESTAMP | optional));
+        final boolean hasTimestamp = timestampMs != MessageAttributes.NO_TIMESTAMP;
+        attributes.putByte(0, (byte) (hasTimestamp ? AttributeLayout.TIMESTAMP | optional : optional));
         attributes.putLong(1, timestampMs, LITTLE_ENDIAN);
-        attributesLength = 1 + Long.BYTES;
+        attributesLength = hasTimestamp ? 1 + Long.BYTES : 1;
         if (keyLength >= 0) {
             field(key, keyOffset, keyLength);
         }

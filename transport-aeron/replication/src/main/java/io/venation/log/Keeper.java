@@ -1,0 +1,312 @@
+package io.venation.log;
+
+import io.venation.hashing.Kernels;
+import io.venation.internal.Loops;
+import io.venation.internal.Timers;
+import io.venation.internal.WakingThread;
+import io.venation.journal.JournalControl;
+import io.venation.journal.JournalDirectory;
+import io.venation.journal.internal.Gauge;
+import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Watermark;
+import io.venation.journal.internal.control.ControlSignal;
+import io.venation.link.LinkEnd;
+import io.venation.link.internal.read.MessageSearch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Runs the thread of one log, which opens and closes the writer as the role changes, and reports that role. Signals of the journal wake it.
+ * Once a second, it looks for the changes of other processes. Any thread.
+ */
+final class Keeper implements AutoCloseable {
+    private static final long CHECK_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long ABSENT_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /** The site holds the journal for a moment while it changes the role, so a shorter failure does not count. */
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Tells what happens to an append. */
+    sealed interface Phase {}
+
+    /** It goes to the journal. */
+    record Open(Appender appender) implements Phase {}
+
+    /** It waits, because this site can be the original soon. */
+    record Starting(String reason) implements Phase {}
+
+    /** It fails. The cause can be null. */
+    record Refusing(String reason, Throwable cause) implements Phase {}
+
+    private static final Phase NO_STREAM = new Starting(
+            "this site does not have the stream yet. It waits until a peer sends it. For a new stream, one site needs create() and an answer of each peer");
+    private static final Phase NO_WRITER = new Starting("its writer has not started");
+    private static final Phase UNCONFIRMED = new Starting(
+            "this original has earlier messages that no other site has confirmed. Connect one, or call continueAlone() if it is lost");
+    private static final Phase NOT_ORIGINAL =
+            new Refusing("this site is not the original. Append at the original, or promote this site", null);
+    private static final Phase CLOSED = new Refusing("the site is closed", null);
+
+    final RoleListeners roles;
+    /** Comes after each turn that has changed the phase, or that a thread waits for. */
+    final Signal turns = new Signal();
+    /** Comes with each change of the journal. */
+    final Signal changes = new Signal();
+    /** Does the same, except for new durable frames. */
+    final Signal confirmations = new Signal();
+
+    private final Path directory;
+    private final Settings settings;
+    private final LinkEnd link;
+    private final WakingThread thread = new WakingThread("venation-log", Loops.lasting(this::run));
+    private final ControlSignal.Listener listener = this::onChange;
+    private final AtomicLong requestedTurn = new AtomicLong();
+    private volatile long finishedTurn;
+    private volatile Phase phase = NO_STREAM;
+    private volatile JournalControl control;
+    private volatile boolean isStopping;
+
+    // of the thread
+    private Appender appender;
+    private long openedNs = System.nanoTime() - CHECK_NS;
+    private long checkedNs = openedNs;
+    private long workedNs = System.nanoTime();
+    private long progress;
+
+    Keeper(final Path directory, final Settings settings, final LinkEnd link) {
+        this.directory = directory;
+        this.settings = settings;
+        this.link = link;
+        roles = new RoleListeners(settings.errorHandler());
+        thread.start();
+    }
+
+    Phase phase() {
+        return phase;
+    }
+
+    /** Returns null without a journal. It is closed and replaced if its file is. */
+    JournalControl control() {
+        return control;
+    }
+
+    /** Waits until the phase reflects all earlier changes of the journal, at most for the timeout. */
+    void awaitTurn() throws InterruptedException {
+        final long deadlineNs = System.nanoTime() + settings.timeoutNs();
+        final long turn = requestedTurn.incrementAndGet();
+        thread.wake();
+        long seen = turns.count();
+        while (finishedTurn < turn && turns.await(seen, deadlineNs)) {
+            seen = turns.count();
+        }
+    }
+
+    private void onChange(final ControlSignal.Change change) {
+        changes.send();
+        if (change != ControlSignal.Change.DURABLE) {
+            confirmations.send();
+        }
+        if (change == ControlSignal.Change.STATE || phase instanceof Starting) {
+            thread.wake();
+        }
+    }
+
+    void wakeCursors() {
+        changes.send();
+        confirmations.send();
+    }
+
+    private void run() {
+        while (!isStopping) {
+            final long turn = requestedTurn.get();
+            long pauseNs;
+            try {
+                pauseNs = turn();
+                workedNs = System.nanoTime() + pauseNs;
+                finish(turn);
+            } catch (final IOException | RuntimeException | Error e) {
+                pauseNs = onFailure(e, turn);
+            }
+            if (!isStopping && turn == requestedTurn.get()) {
+                LockSupport.parkNanos(pauseNs);
+            }
+        }
+        enter(CLOSED);
+        drain();
+        release();
+        finish(Long.MAX_VALUE);
+    }
+
+    private void finish(final long turn) {
+        if (finishedTurn != turn) {
+            finishedTurn = turn;
+            turns.send();
+        }
+    }
+
+    /** Returns the pause before the next attempt. */
+    private long onFailure(final Throwable error, final long turn) {
+        workedNs = Math.min(workedNs - System.nanoTime(), 0) + System.nanoTime();
+        final long failingNs = System.nanoTime() - workedNs;
+        if (failingNs >= PATIENCE_NS) {
+            final String reason = "of this error: " + (error instanceof IOException ? error.getMessage() : error);
+            final boolean isNew = !(phase instanceof Refusing(String last, Throwable _) && last.equals(reason));
+            closeAppender();
+            enter(new Refusing(reason, error));
+            finish(turn);
+            if (isNew) {
+                settings.errorHandler().onError(error);
+            }
+        }
+        return Math.clamp(failingNs / 4, RETRY_NS, CHECK_NS);
+    }
+
+    /** Returns the longest pause before the next turn. */
+    private long turn() throws IOException {
+        try {
+            link.requireOpen();
+        } catch (final IOException e) { // the plane's handler has it already
+            enter(new Refusing("the site has failed: " + e.getMessage(), e));
+            closeAppender();
+            wakeCursors();
+            return CHECK_NS;
+        }
+        if (!openControl()) {
+            enter(NO_STREAM);
+            return ABSENT_NS;
+        }
+        final SiteState state = control.state();
+        if (appender != null) {
+            appender.pending.settle();
+            if (!state.isWritable() || appender.isStopping()) {
+                appender.stop();
+                enter(state.isWritable() ? NO_WRITER : NOT_ORIGINAL);
+                if (state.isWritable() || state.role().fence() != null || !appender.hasHope()) {
+                    closeAppender();
+                }
+            }
+        }
+        if (!state.isWritable()) {
+            enter(NOT_ORIGINAL);
+        } else if (appender == null && !openAppender()) {
+            return openedNs + CHECK_NS - System.nanoTime();
+        } else if (!(phase instanceof Open)) {
+            enter(UNCONFIRMED); // first, so that a confirmation wakes this thread
+            enter(isConfirmed() ? new Open(appender) : UNCONFIRMED);
+        }
+        return Timers.ns(appender == null ? CHECK_NS : Math.min(CHECK_NS, appender.pending.patienceNs()));
+    }
+
+    /** Returns false if the directory has no journal. */
+    private boolean openControl() throws IOException {
+        if (control != null && System.nanoTime() - checkedNs >= CHECK_NS) {
+            checkedNs = System.nanoTime();
+            try {
+                control.requireInPlace();
+                final long present = control.durable() + Watermark.of(control) + control.state().commit;
+                if (present != progress) {
+                    progress = present;
+                    wakeCursors();
+                }
+            } catch (final IOException _) {
+                enter(NO_WRITER);
+                release();
+            }
+        }
+        if (control == null && JournalDirectory.hasJournal(directory)) {
+            final JournalControl opened = JournalControl.open(directory);
+            opened.signal().add(listener);
+            opened.set(Gauge.WANTS_WATERMARK, 1);
+            control = opened;
+            wakeCursors();
+        }
+        return control != null;
+    }
+
+    /** Returns false if the last writer of this epoch is so young that it may fail again at once. */
+    private boolean openAppender() throws IOException {
+        if (phase.equals(NO_WRITER) && System.nanoTime() - openedNs < CHECK_NS) {
+            return false;
+        }
+        if (phase.equals(NOT_ORIGINAL) || phase.equals(NO_STREAM)) {
+            openedNs = System.nanoTime() - CHECK_NS;
+            enter(NO_WRITER);
+        }
+        appender = new Appender(directory, control, settings, thread::wake);
+        openedNs = System.nanoTime();
+        return true;
+    }
+
+    /** Returns whether the cursors get all messages of earlier writers. Otherwise the application would miss some that it has answered. */
+    private boolean isConfirmed() throws IOException {
+        final long watermark = Watermark.of(control);
+        if (watermark >= appender.recovered().sequence()) {
+            return true;
+        }
+        try (MessageSearch search = new MessageSearch(directory, control, Kernels.select())) {
+            return search.endBefore(watermark).number() >= appender.recovered().number();
+        }
+    }
+
+    private void enter(final Phase next) {
+        if (!next.equals(phase)) {
+            phase = next;
+            roles.publish(next instanceof Open(Appender open) ? new Role(true, open.start()) : Role.OTHER);
+            turns.send();
+        }
+    }
+
+    /** Gives the last appends time for their acknowledgements. */
+    private void drain() {
+        final long deadlineNs = System.nanoTime() + settings.closeTimeoutNs();
+        if (appender != null) {
+            appender.stop();
+            for (appender.pending.settle();
+                    appender.hasHope() && deadlineNs - System.nanoTime() > 0;
+                    appender.pending.settle()) {
+                LockSupport.parkNanos(Math.min(ABSENT_NS, deadlineNs - System.nanoTime()));
+            }
+        }
+    }
+
+    private void closeAppender() {
+        final Appender former = appender;
+        appender = null;
+        try {
+            if (former != null) {
+                former.close();
+            }
+        } catch (final IOException e) {
+            if (control.state().isWritable()) { // otherwise it only names the new role
+                settings.errorHandler().onError(e);
+            }
+        }
+    }
+
+    private void release() {
+        closeAppender();
+        final JournalControl former = control;
+        control = null;
+        if (former != null) {
+            former.signal().remove(listener);
+            former.close();
+        }
+        wakeCursors();
+    }
+
+    /** Begins the close, and does not wait. */
+    void stop() {
+        isStopping = true;
+        thread.wake();
+    }
+
+    @Override
+    public void close() {
+        stop();
+        thread.close();
+    }
+}

@@ -1,0 +1,383 @@
+package io.venation.log;
+
+import io.venation.hashing.FrameKernels;
+import io.venation.hashing.Kernels;
+import io.venation.journal.JournalControl;
+import io.venation.journal.RetentionHold;
+import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Watermark;
+import io.venation.link.LinkConsumer;
+import io.venation.link.LinkEnd;
+import io.venation.link.LinkMessageReader;
+import io.venation.link.LinkSite;
+import io.venation.link.StreamStatus;
+import io.venation.link.internal.read.MessageSearch;
+import io.venation.link.internal.scrub.Verification;
+import io.venation.link.internal.site.Promotion;
+import io.venation.link.internal.site.Repairs;
+import io.venation.message.MessageAttributes.Header;
+import io.venation.message.internal.StreamEnd;
+import io.venation.store.StoreException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.SystemEpochClock;
+
+/**
+ * Appends to one stream of a {@link Site}, and reads it. The handle stays valid through each switchover and failover, until its site is
+ * closed.
+ *
+ * <p>The future of an append has one of three outcomes:
+ *
+ * <ul>
+ *   <li>The number of the message: it is acknowledged. By default, it is then on the disks of this site and of another one.
+ *   <li>{@link NotStoredException}: no site has the message, so it is safe to append it again.
+ *   <li>{@link InDoubtException}: the timeout or a failover has come first. A planned switchover leaves no message in doubt.
+ * </ul>
+ *
+ * <p>An append has copied the message when it returns. It waits, for at most the site's timeout, while the queue is full or this site is
+ * about to become the original. The messages of one thread keep their order. Each callback of a future runs on a virtual thread of its own,
+ * or on a thread that uses this future. So callbacks can block, and can run in any order. Cancelling a future does not withdraw its message.
+ *
+ * <p>Any thread. After the close of the site, an append fails, and the methods that need the journal throw an {@link IllegalStateException}.
+ */
+public final class Log {
+    final Path directory;
+    final Settings settings;
+    final Keeper keeper;
+
+    private final LinkEnd link;
+    private final Set<Cursor> cursors = ConcurrentHashMap.newKeySet();
+    private volatile boolean isClosed;
+
+    Log(final Path directory, final Settings settings, final LinkEnd link) {
+        this.directory = directory;
+        this.settings = settings;
+        this.link = link;
+        keeper = new Keeper(directory, settings, link);
+    }
+
+    /** Returns the directory of the journal, which the commands {@code venation link} take. */
+    public Path directory() {
+        return directory;
+    }
+
+    /** Appends a message without a key, as {@link #append(DirectBuffer, DirectBuffer, int, int, Header...)} does. */
+    public CompletableFuture<Long> append(final byte[] value) {
+        return append(null, Objects.requireNonNull(value, "value"));
+    }
+
+    /** Does the same with the remaining bytes of a buffer. Its position stays as it is. */
+    public CompletableFuture<Long> append(final ByteBuffer value) {
+        return append(null, Objects.requireNonNull(value, "value"));
+    }
+
+    /** Does the same with a part of a buffer. */
+    public CompletableFuture<Long> append(final DirectBuffer value, final int offset, final int length) {
+        return append(null, Objects.requireNonNull(value, "value"), offset, length);
+    }
+
+    /** Appends a message with a key and headers, as {@link #append(DirectBuffer, DirectBuffer, int, int, Header...)} does. */
+    public CompletableFuture<Long> append(final byte[] key, final byte[] value, final Header... headers) {
+        return append(Draft.wrap(key), Draft.wrap(value), 0, value == null ? 0 : value.length, headers);
+    }
+
+    /** Does the same with the remaining bytes of two buffers. Their positions stay as they are. */
+    public CompletableFuture<Long> append(final ByteBuffer key, final ByteBuffer value, final Header... headers) {
+        return append(Draft.wrap(key), Draft.wrap(value), 0, value == null ? 0 : value.remaining(), headers);
+    }
+
+    /**
+     * Appends a message. A handler finds its key and headers in {@link io.venation.message.MessageHeader#attributes()}.
+     *
+     * @param key     all bytes of this buffer; or null.
+     * @param value   contains the value; or null, which Kafka's clients read as a tombstone.
+     * @param offset  of the first byte of the value.
+     * @param length  bytes of the value.
+     * @param headers up to 4,096.
+     * @return the future of the message's number. If the thread is interrupted while it waits, the message is not stored.
+     * @throws IllegalArgumentException if the message exceeds the {@link io.venation.message.MessageLimits} of the plane.
+     */
+    public CompletableFuture<Long> append(
+            final DirectBuffer key,
+            final DirectBuffer value,
+            final int offset,
+            final int length,
+            final Header... headers) {
+        try {
+            return append(Draft.of(
+                    key, value, offset, length, headers, settings.limits().maxLength()));
+        } catch (final NotStoredException e) {
+            return CompletableFuture.failedFuture(e);
+        } catch (final InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return CompletableFuture.failedFuture(new NotStoredException(directory, "the thread was interrupted", e));
+        }
+    }
+
+    private Append append(final Draft draft) throws NotStoredException, InterruptedException {
+        final long deadlineNs = System.nanoTime() + settings.timeoutNs();
+        while (true) {
+            final long seen = keeper.turns.count();
+            final String delay;
+            switch (keeper.phase()) {
+                case Keeper.Open(Appender appender) -> {
+                    final Append append = appender.append(draft, deadlineNs);
+                    if (append != null) {
+                        return append;
+                    }
+                    delay = "its writer has stopped";
+                }
+                case Keeper.Starting(String reason) -> delay = reason;
+                case Keeper.Refusing(String reason, Throwable cause) ->
+                    throw new NotStoredException(directory, reason, cause);
+            }
+            if (!keeper.turns.await(seen, deadlineNs)) {
+                throw new NotStoredException(directory, delay, null);
+            }
+        }
+    }
+
+    /** Returns the present role. */
+    public Role role() {
+        return keeper.roles.role();
+    }
+
+    /**
+     * Adds a listener, which gets the present role and then each new one, in order, on a virtual thread. It may block, append, or close the
+     * site. The plane's error handler gets its exceptions.
+     */
+    public void onRole(final Consumer<Role> listener) {
+        keeper.roles.add(Objects.requireNonNull(listener, "listener"));
+    }
+
+    /**
+     * Opens a cursor that delivers only acknowledged messages. It needs no peer, and waits if this site does not have the stream yet.
+     *
+     * @param start {@link Position#START}, or a position from any site of this log.
+     * @throws RewoundException if a failover has removed messages before the position.
+     * @throws IOException      if the position belongs to another stream, the stream has bytes instead of messages, or the disk fails.
+     */
+    public Cursor read(final Position start) throws IOException {
+        return open(start, true);
+    }
+
+    /** Does the same as {@link #read} for all messages that are on this site's disk. Each failover can remove the last of them. */
+    public Cursor readUnacknowledged(final Position start) throws IOException {
+        return open(start, false);
+    }
+
+    private Cursor open(final Position start, final boolean readsOnlyAcknowledged) throws IOException {
+        requireOpen();
+        final Cursor cursor = new Cursor(this, Objects.requireNonNull(start, "start"), readsOnlyAcknowledged);
+        cursors.add(cursor);
+        if (isClosed) {
+            cursor.close();
+        }
+        return cursor;
+    }
+
+    void onClosed(final Cursor cursor) {
+        cursors.remove(cursor);
+        keeper.wakeCursors();
+    }
+
+    /** Returns the position in the site's present epoch, or null if this copy can still learn the epoch of the position. */
+    Position check(final Position position, final JournalControl control) throws IOException {
+        final SiteState state = control.state();
+        if (!position.isOfStream(state)) {
+            throw new StoreException(
+                    directory, "the position " + position + " belongs to another stream. Check the name of the log");
+        }
+        final long fork = position.forkAt(state);
+        if (fork < 0
+                && !state.role().leads()
+                && position.epoch() > state.epoch().number()) {
+            return null;
+        }
+        if (fork < position.number()) {
+            throw new RewoundException(
+                    directory,
+                    fork < 0
+                            ? "this site does not know the epoch of the position " + position
+                            : "a failover has removed the messages from " + fork + " to " + (position.number() - 1),
+                    Position.of(state, Math.max(0, fork)));
+        }
+        if (state.role().leads() && control.expectedEnd() <= control.durable()) {
+            final long durable = control.durable();
+            final StreamEnd end = endBefore(control, durable);
+            if (end.sequence() == durable && end.number() < position.number()) {
+                throw new RewoundException(
+                        directory,
+                        "this original ends before the position " + position + ", as a restored backup would",
+                        Position.of(state, end.number()));
+            }
+        }
+        return Position.of(state, position.number());
+    }
+
+    private StreamEnd endBefore(final JournalControl control, final long sequence) throws IOException {
+        try (MessageSearch search = new MessageSearch(directory, control, Kernels.select())) {
+            return search.endBefore(sequence);
+        }
+    }
+
+    /**
+     * Returns the position of the oldest message that this site keeps, or {@link Position#START} if it does not have the stream yet.
+     *
+     * @throws IOException if the disk fails.
+     */
+    public Position first() throws IOException {
+        requireOpen();
+        if (keeper.control() == null) {
+            return Position.START;
+        }
+        try (LinkMessageReader reader = LinkMessageReader.open(directory, settings.limits())) {
+            return Position.of(reader.control().state(), reader.next());
+        }
+    }
+
+    /**
+     * Returns the position after the last acknowledged message at this site, or {@link Position#START} if it does not have the stream yet.
+     *
+     * @throws IOException if the disk fails.
+     */
+    public Position end() throws IOException {
+        requireOpen();
+        final JournalControl control = keeper.control();
+        while (control != null) {
+            final Position end = Position.of(control.state(), 0)
+                    .at(endBefore(control, Watermark.of(control)).number());
+            if (end.isInEpoch(control.state())) {
+                return end;
+            }
+        }
+        return Position.START;
+    }
+
+    /**
+     * Makes this site's retention keep all messages from a position on, durably. Call it after each snapshot. The position is that of a
+     * {@link LinkConsumer} in the site's {@link RetentionHold}, so {@code venation link status} shows it, and {@code link retain} ends it.
+     *
+     * @param name of the snapshot's owner, see {@link LinkConsumer#requireName}.
+     * @throws RewoundException if a failover has removed messages before the position.
+     * @throws IOException      if this site does not have the stream yet, or the disk fails.
+     */
+    public synchronized void keepFrom(final String name, final Position position) throws IOException {
+        final JournalControl control = requireJournal();
+        check(position, control);
+        try (LinkConsumer consumer = LinkConsumer.open(directory, name)) {
+            consumer.moveTo(position.number());
+        }
+        final SiteState.Hold hold = control.state().hold;
+        if (!hold.consumers().contains(name)) {
+            final List<String> names = new ArrayList<>(hold.consumers());
+            names.add(name);
+            new RetentionHold(hold.sites(), names, hold.bytes()).store(directory);
+        }
+    }
+
+    /**
+     * Makes this site the original in a planned switchover, which loses nothing. It does nothing at the original.
+     *
+     * @throws IOException          if the original is unreachable or refuses, or the site's timeout is over.
+     * @throws InterruptedException if the thread is interrupted. The switchover can still happen.
+     */
+    public void promote() throws IOException, InterruptedException {
+        promote(false);
+    }
+
+    /**
+     * Makes this site the original, even if the present one is unreachable. The messages that only that site has are given up.
+     *
+     * @return what the failover is known to give up, or an empty text.
+     * @throws IOException          if the disk fails, or the site's timeout is over.
+     * @throws InterruptedException if the thread is interrupted. The failover can still happen.
+     */
+    public String failOver() throws IOException, InterruptedException {
+        return promote(true);
+    }
+
+    private String promote(final boolean isForced) throws IOException, InterruptedException {
+        requireJournal();
+        final String missing = LinkSite.promote(directory, isForced, Duration.ofNanos(settings.timeoutNs()));
+        keeper.awaitTurn();
+        return missing;
+    }
+
+    /**
+     * Lets this original acknowledge each message that is on its own disk, until another site has caught up. Meanwhile, the loss of this
+     * site loses such messages. It does not weaken an acknowledgement that the {@link Site.Builder} has set.
+     *
+     * @throws IOException          if this site is not the original, or the disk fails.
+     * @throws InterruptedException if the thread is interrupted.
+     */
+    public void continueAlone() throws IOException, InterruptedException {
+        requireJournal();
+        try (Promotion promotion = new Promotion(directory, false, Kernels.select(), SystemEpochClock.INSTANCE)) {
+            promotion.continueAlone();
+        }
+        keeper.awaitTurn();
+    }
+
+    /**
+     * Verifies all frames at this site, and waits while other sites repair the damaged ones.
+     *
+     * @return the first frame of each segment that is still damaged; an empty list if all is well.
+     * @throws IOException          if this site does not have the stream yet, or the disk fails.
+     * @throws InterruptedException if the thread is interrupted. The repair continues.
+     */
+    public List<Long> verify() throws IOException, InterruptedException {
+        requireJournal();
+        final FrameKernels kernels = Kernels.select();
+        return new Repairs<InterruptedException>(directory, kernels, _ -> {}, TimeUnit.NANOSECONDS::sleep)
+                .await(Verification.run(directory, kernels, SystemEpochClock.INSTANCE))
+                .damaged();
+    }
+
+    /**
+     * Returns the epoch, the lag of each site and the warnings, as {@code venation link status} shows them.
+     *
+     * @throws IOException if this site does not have the stream yet, or the disk fails.
+     */
+    public StreamStatus status() throws IOException {
+        return StreamStatus.of(directory, requireJournal(), SystemEpochClock.INSTANCE.time());
+    }
+
+    private JournalControl requireJournal() throws IOException {
+        requireOpen();
+        final JournalControl control = keeper.control();
+        if (control == null) {
+            throw new StoreException(
+                    directory, "has no stream yet. Wait until a peer has sent it, or this site has created it");
+        }
+        return control;
+    }
+
+    private void requireOpen() {
+        if (isClosed) {
+            throw new IllegalStateException(directory + ": the site is closed");
+        }
+    }
+
+    void requireRunning() throws IOException {
+        link.requireOpen();
+    }
+
+    /** Closes the cursors, and begins to close the writer. */
+    void stop() {
+        isClosed = true;
+        cursors.forEach(Cursor::close);
+        keeper.stop();
+    }
+}
