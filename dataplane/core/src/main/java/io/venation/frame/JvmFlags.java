@@ -18,7 +18,7 @@ public final class JvmFlags {
     private JvmFlags() {}
 
     /**
-     * Checks the flags that Agrona needs. The media driver calls this before it opens, and {@link OffHeap} at its first use.
+     * Checks the flags that Agrona needs. Each entry point of the library calls this before it uses Agrona.
      *
      * @throws IllegalStateException if flags are missing. The message is one line with the missing flags.
      */

@@ -1,5 +1,6 @@
 package io.venation.internal;
 
+import io.venation.frame.JvmFlags;
 import java.nio.ByteBuffer;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
@@ -11,6 +12,7 @@ public final class DirectMemory {
 
     /** Returns zeroed memory that starts at a cache line. Agrona's aligned buffers are slices, which cannot be freed. */
     public static UnsafeBuffer allocate(final int capacity) {
+        JvmFlags.require();
         final ByteBuffer bytes = ByteBuffer.allocateDirect(capacity + BitUtil.CACHE_LINE_LENGTH);
         return new UnsafeBuffer(bytes, (int) -BufferUtil.address(bytes) & (BitUtil.CACHE_LINE_LENGTH - 1), capacity);
     }

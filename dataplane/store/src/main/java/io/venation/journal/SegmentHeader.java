@@ -2,6 +2,7 @@ package io.venation.journal;
 
 import io.venation.codec.journal.SegmentHeaderDecoder;
 import io.venation.codec.journal.SegmentHeaderEncoder;
+import io.venation.frame.JvmFlags;
 import io.venation.receipt.Digest;
 import io.venation.receipt.ReceiptLayout;
 import io.venation.receipt.Suite;
@@ -54,6 +55,7 @@ public record SegmentHeader(UUID streamId, Suite suite, int segmentFrames, long 
 
     /** Returns the encoded page, with position 0 and limit 4,096. */
     ByteBuffer page(final SegmentFormat format) {
+        JvmFlags.require();
         final ByteBuffer page = ByteBuffer.allocate(PAGE_LENGTH);
         final byte[] head = chainHead.toBytes();
         final SegmentHeaderEncoder encoder = new SegmentHeaderEncoder()
@@ -92,6 +94,7 @@ public record SegmentHeader(UUID streamId, Suite suite, int segmentFrames, long 
      * @throws StoreException if the file has an unknown version.
      */
     public static SegmentHeader decode(final Path path, final ByteBuffer page) throws StoreException {
+        JvmFlags.require();
         if (page.limit() < PAGE_LENGTH) {
             return null;
         }

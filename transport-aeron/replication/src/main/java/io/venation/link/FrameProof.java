@@ -2,6 +2,7 @@ package io.venation.link;
 
 import io.venation.codec.link.FrameProofDecoder;
 import io.venation.codec.link.FrameProofEncoder;
+import io.venation.frame.JvmFlags;
 import io.venation.frame.OffHeap;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
@@ -224,6 +225,7 @@ public record FrameProof(UUID streamId, long sequence, Digest digest, byte[] pay
     }
 
     private static Opened decode(final byte[] bytes, final FrameKernels kernels) {
+        JvmFlags.require();
         final FrameProofDecoder decoder = new FrameProofDecoder()
                 .wrap(new UnsafeBuffer(bytes), 0, FrameProofDecoder.BLOCK_LENGTH, FrameProofDecoder.SCHEMA_VERSION);
         require(isProof((byte) decoder.magic(0), (byte) decoder.magic(1)), "the file is no proof");

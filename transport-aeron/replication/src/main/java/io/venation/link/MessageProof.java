@@ -1,5 +1,6 @@
 package io.venation.link;
 
+import io.venation.frame.JvmFlags;
 import io.venation.frame.SealedFrameLayout;
 import io.venation.hashing.FrameKernels;
 import io.venation.journal.JournalControl;
@@ -127,6 +128,7 @@ public record MessageProof(UUID streamId, long number, long timeMs, ByteBuffer d
      * @throws IllegalArgumentException if it proves nothing. The message is one line for the user.
      */
     public static MessageProof check(final byte[] bytes, final FrameKernels kernels) {
+        JvmFlags.require();
         FrameProof.require(
                 bytes.length > HEADER_LENGTH && bytes.length <= LENGTH_LIMIT, "the proof is cut off or too long");
         final ByteBuffer input = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
