@@ -4,6 +4,7 @@ import io.venation.aeron.LatticePlane;
 import io.venation.aeron.PlaneContext;
 import io.venation.frame.PrintableText;
 import io.venation.hashing.Kernels;
+import io.venation.internal.Loops;
 import io.venation.journal.Retention;
 import io.venation.link.internal.source.Source;
 import io.venation.security.CipherWarmUp;
@@ -116,7 +117,7 @@ public final class LinkEnd implements AutoCloseable {
                             plane.driver()::lineStatus,
                             end::log),
                     options);
-            return end.start(site, () -> end.drain(site, site.core().source()), site.core()::catchUp);
+            return end.start(site, () -> end.drain(site, site.core().source(), !peers.isEmpty()), site.core()::catchUp);
         } catch (final UncheckedIOException e) {
             throw e.getCause();
         }
@@ -163,7 +164,7 @@ public final class LinkEnd implements AutoCloseable {
         try {
             final LinkSource source =
                     new LinkSource(end.context, SessionEndpoint.at(local.host(), local.port()), streams);
-            return end.start(source, () -> end.drain(source, source.core()), source.core()::catchUp);
+            return end.start(source, () -> end.drain(source, source.core(), true), source.core()::catchUp);
         } catch (final UncheckedIOException e) {
             throw e.getCause();
         }
@@ -258,25 +259,40 @@ public final class LinkEnd implements AutoCloseable {
     }
 
     private LinkEnd start(final Agent agent, final Runnable lastTurns, final Supplier<BooleanSupplier> catchUp) {
-        Thread.ofPlatform().daemon().name(agent.roleName()).start(() -> {
+        final Runnable run = () -> {
             thread = Thread.currentThread();
-            try (nodes;
-                    AutoCloseable _ = agent::onClose) {
-                while (!isClosed) {
-                    turn(agent);
-                    if (!waits.isEmpty()) {
-                        waits.forEach(waiting -> waiting.check(catchUp));
-                    }
+            while (!isClosed) {
+                turn(agent);
+                if (!waits.isEmpty()) {
+                    waits.forEach(waiting -> waiting.check(catchUp));
                 }
-                lastTurns.run();
-            } catch (final Throwable t) {
-                fail(t);
-            } finally {
-                stopped.complete(null);
-                waits.forEach(waiting -> waiting.done.countDown());
             }
-        });
+            lastTurns.run();
+            release(agent, null);
+        };
+        Thread.ofPlatform()
+                .daemon()
+                .name(agent.roleName())
+                .start(Loops.guarded(run, error -> failure = error, error -> release(agent, error)));
         return this;
+    }
+
+    /** Ends the thread, after an error or with null. */
+    private void release(final Agent agent, final Throwable error) {
+        try {
+            Throwable cause = error;
+            try (nodes) {
+                agent.onClose();
+            } catch (final RuntimeException | Error e) {
+                cause = Objects.requireNonNullElse(error, e);
+            }
+            if (cause != null) {
+                fail(cause);
+            }
+        } finally {
+            stopped.complete(null);
+            waits.forEach(waiting -> waiting.done.countDown());
+        }
     }
 
     private void turn(final Agent agent) {
@@ -292,7 +308,7 @@ public final class LinkEnd implements AutoCloseable {
     }
 
     /** Serves the connected sinks while they advance, until they have all frames that are written now. */
-    private void drain(final Agent agent, final Source source) {
+    private void drain(final Agent agent, final Source source, final boolean expectsSink) {
         final LongSupplier backlog = source.backlog(false);
         final LongSupplier fullBacklog = source.backlog(true);
         long least = Long.MAX_VALUE;
@@ -305,7 +321,7 @@ public final class LinkEnd implements AutoCloseable {
                 progressNs = System.nanoTime();
             }
         }
-        if (fullBacklog.getAsLong() > 0) {
+        if (expectsSink ? fullBacklog.getAsLong() > 0 : least > 0) {
             settings.errorHandler()
                     .onError(
                             new IOException(
@@ -346,7 +362,11 @@ public final class LinkEnd implements AutoCloseable {
     public void requireOpen() throws IOException {
         if (failure != null) {
             isFailureThrown = true;
-            throw new IOException(failure.getMessage(), failure);
+            throw new IOException(
+                    failure instanceof Error
+                            ? address + ": the link has stopped after " + failure
+                            : failure.getMessage(),
+                    failure);
         }
         if (isClosed) {
             throw new IOException(address + ": the link is closed");

@@ -1,6 +1,7 @@
 package io.venation.aeron;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,8 +14,10 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,6 +68,26 @@ final class ExclusiveMessagePublicationTest {
             in.poll(handler, 10_000);
             return (out.isClosed() || out.flush() == 0) && expected.isEmpty();
         });
+    }
+
+    @Test
+    void shouldRefuseASecondThreadAndDeliverWhatTheFirstHasOffered() throws Exception {
+        final AtomicReference<Throwable> refusal = new AtomicReference<>();
+        final UnsafeBuffer slow = new UnsafeBuffer(data) {
+            @Override
+            public byte[] byteArray() { // the copy of the message calls it
+                refusal.compareAndSet(
+                        null,
+                        CompletableFuture.supplyAsync(() -> out.offer(data, 0, 1))
+                                .handle((_, error) -> error)
+                                .join());
+                return super.byteArray();
+            }
+        };
+        assertTrue(out.offer(slow, 0, 100) > 0);
+        expected.add(new UnsafeBuffer(data, 0, 100));
+        assertInstanceOf(IllegalStateException.class, refusal.get().getCause());
+        receiveAll();
     }
 
     @Test

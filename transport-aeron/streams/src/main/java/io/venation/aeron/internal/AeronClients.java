@@ -30,6 +30,7 @@ public final class AeronClients {
                 .resourceLingerDurationNs(LINGER_NS)
                 .closeLingerDurationNs(CLOSE_LINGER_NS)
                 .idleStrategy(new SleepingMillisIdleStrategy(SLEEP_MS))
+                .threadFactory(new AeronThreads(errorHandler))
                 .errorHandler(errorHandler);
     }
 

@@ -6,11 +6,13 @@ import org.agrona.concurrent.AgentTerminationException;
 
 /** Lets any thread close an agent, or its plane or driver, beside a turn. The release waits for the end of that turn. Allocates nothing. */
 public final class AgentGate {
+    private final Aeron aeron;
     private final CallGate own;
     private final CallGate client;
 
     /** Creates an open gate. The release never runs beside that of the client. */
     public AgentGate(final Aeron aeron, final Runnable release) {
+        this.aeron = aeron;
         client = ClientGates.of(aeron);
         own = new CallGate(() -> {
             if (client.enter()) {
@@ -30,15 +32,18 @@ public final class AgentGate {
     /**
      * Returns false if the agent is closed. Otherwise the caller must {@link #leave}.
      *
-     * @throws AgentTerminationException if its plane or driver is closed.
+     * @throws AgentTerminationException if its plane or driver is closed, or has lost a thread.
      */
     public boolean enter() {
         if (!own.enter()) {
             return false;
         }
-        if (!client.enter()) {
+        final Throwable failure = AeronThreads.failure(aeron);
+        if (failure != null || !client.enter()) {
             own.leave();
-            throw new AgentTerminationException("the Aeron client is closed");
+            throw new AgentTerminationException(
+                    failure == null ? "the Aeron client is closed" : "a thread of Aeron has stopped after " + failure,
+                    failure);
         }
         return true;
     }

@@ -23,6 +23,7 @@ import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.write.CommitTracker.Outcome;
 import io.venation.message.internal.MessageSender;
 import io.venation.message.internal.SendingThread;
+import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -146,10 +148,39 @@ final class CommitTrackerTest {
     void shouldAcknowledgeDuringASwitchover() throws IOException {
         write(1);
         apply(new Role.StopWriter("b"));
-        assertTrue(writer.isStopped());
+        assertTrue(writer.isHolding() && writer.sender.isClosed() && !writer.isStopped());
         assertOutcomes(ACKNOWLEDGED, PENDING, PENDING);
         confirm(1);
+        writer.commit();
+        assertTrue(writer.isStopped());
         assertOutcomes(ACKNOWLEDGED, ACKNOWLEDGED, ACKNOWLEDGED);
+    }
+
+    @Test
+    void shouldNotDelayASwitchoverForALostSiteForEver() throws IOException {
+        write(1);
+        control.update(state -> state.apply(new Role.StopWriter("b")));
+        assertTrue(tracker.holdsSwitchover(0) && tracker.holdsSwitchover(2_999_999_999L));
+        assertFalse(tracker.holdsSwitchover(3_000_000_000L));
+    }
+
+    /** A virtual thread that is blocked in native code has the state RUNNABLE, and keeps its carrier. */
+    @Test
+    void shouldParkVirtualThreadsUntilTheirAcknowledgement() throws Exception {
+        write(1);
+        writer.commit();
+        final List<FutureTask<Outcome>> waits = Stream.generate(
+                        () -> new FutureTask<>(() -> tracker.await(ticket, Long.MAX_VALUE)))
+                .limit(1_000)
+                .toList();
+        for (final Thread thread :
+                waits.stream().map(Thread::startVirtualThread).toList()) {
+            Turns.until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+        }
+        confirm(1);
+        for (final FutureTask<Outcome> wait : waits) {
+            assertEquals(ACKNOWLEDGED, wait.get());
+        }
     }
 
     @Test

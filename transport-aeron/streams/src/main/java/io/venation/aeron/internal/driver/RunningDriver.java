@@ -8,6 +8,7 @@ import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.exceptions.StorageSpaceException;
 import io.venation.aeron.ChannelNodes;
 import io.venation.aeron.internal.AeronClients;
+import io.venation.aeron.internal.AeronThreads;
 import io.venation.aeron.internal.idle.DriverIdleStrategy;
 import io.venation.aeron.internal.idle.DriverTurns;
 import io.venation.aeron.internal.idle.LineLoad;
@@ -59,6 +60,7 @@ public final class RunningDriver implements AutoCloseable {
     /** In the order of closing. */
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
 
+    private final AeronThreads threads;
     private final NodeSleep nodeSleep;
     private final NetworkPaths paths;
     private final Path directory;
@@ -72,6 +74,7 @@ public final class RunningDriver implements AutoCloseable {
     public RunningDriver(final DriverSettings settings, final NodeSleep nodeSleep) throws IOException {
         this.settings = settings;
         this.nodeSleep = nodeSleep;
+        threads = new AeronThreads(settings.errorHandler());
         final NamedDirectory named = settings.plane() == null ? null : NamedDirectory.of(settings.plane());
         final ProcessDirectory unnamed = named == null ? DriverDirectories.OF_PROCESS.create(SHARED_MEMORY) : null;
         directory = named == null
@@ -95,6 +98,7 @@ public final class RunningDriver implements AutoCloseable {
             own(load.publish(directory.toString()));
             final IdleStrategy sleep = load.newServiceStrategy(
                     TimeUnit.MILLISECONDS.toNanos(nodes == null ? AeronClients.SLEEP_MS : NODE_SLEEP_MS));
+            parts.push(threads::release);
             final MediaDriver driver =
                     own(MediaDriver.launch(context(named != null).asyncExecutorIdleStrategy(sleep)));
             if (named != null) {
@@ -136,6 +140,12 @@ public final class RunningDriver implements AutoCloseable {
                 .performStorageChecks(true)
                 .socketRcvbufLength(bufferLength)
                 .errorHandler(settings.errorHandler())
+                .sharedThreadFactory(threads::newDriverThread)
+                .sharedNetworkThreadFactory(threads::newDriverThread)
+                .senderThreadFactory(threads::newDriverThread)
+                .receiverThreadFactory(threads::newDriverThread)
+                .conductorThreadFactory(threads::newDriverThread)
+                .asyncExecutorThreadFactory(threads::newDriverThread)
                 .receiveChannelEndpointSupplier(guard)
                 .congestControlSupplier(guard)
                 .sendChannelEndpointSupplier(pacing)
@@ -163,7 +173,7 @@ public final class RunningDriver implements AutoCloseable {
         if (settings.threadingMode() == ThreadingMode.SHARED) {
             return context.sharedThreadFactory(runner -> {
                         shared = ((AgentRunner) runner).agent();
-                        return new Thread(runner);
+                        return threads.newDriverThread(runner);
                     })
                     .sharedIdleStrategy(new WorkingIdleStrategy(
                             this::runPaths,
@@ -213,8 +223,9 @@ public final class RunningDriver implements AutoCloseable {
     }
 
     private Aeron connect(final MediaDriver driver, final IdleStrategy sleep) {
-        final Aeron.Context client =
-                adapt(AeronClients.context(settings.errorHandler())).idleStrategy(sleep);
+        final Aeron.Context client = adapt(AeronClients.context(settings.errorHandler()))
+                .idleStrategy(sleep)
+                .threadFactory(threads);
         final AgentInvoker agents = driver.sharedAgentInvoker();
         if (agents != null) {
             final AgentInvoker invoker = own(new AgentInvoker(
