@@ -5,6 +5,7 @@ import io.venation.internal.CallGate;
 import io.venation.journal.JournalControl;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
+import io.venation.link.GapNote;
 import io.venation.link.LinkMessageReader;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.message.ControlledMessageHandler;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
@@ -52,6 +54,9 @@ public final class Cursor implements AutoCloseable {
     private long end;
 
     private MessageHandler handler;
+    /** Null lets the reader log. */
+    private Consumer<GapNote> gapHandler;
+
     private boolean awaitsRepair;
     private long damagedNs;
 
@@ -61,6 +66,11 @@ public final class Cursor implements AutoCloseable {
         checked = start;
         next = start.number();
         openReader();
+    }
+
+    /** Sets the handler for the notes of a writer that has missed a part of its input. Otherwise they are logged, see {@link LinkMessageReader#onGap}. */
+    public void onGap(final Consumer<GapNote> handler) {
+        gapHandler = Objects.requireNonNull(handler, "handler");
     }
 
     /** Calls {@link #poll(MessageHandler, int, Duration)} with a limit of 1,000 messages. */
@@ -136,6 +146,9 @@ public final class Cursor implements AutoCloseable {
             log.requireRunning();
             if (!openReader()) {
                 return 0;
+            }
+            if (gapHandler != null) {
+                reader.onGap(gapHandler);
             }
             final JournalControl control = reader.control();
             end = readsOnlyAcknowledged ? Watermark.of(control) : control.durable();

@@ -20,6 +20,10 @@ import io.venation.link.LinkSink;
 import io.venation.link.LinkSite;
 import io.venation.link.LinkSource;
 import io.venation.link.LinkWriter;
+import io.venation.log.Cursor;
+import io.venation.log.Log;
+import io.venation.log.Position;
+import io.venation.log.Site;
 import io.venation.message.MessageClaim;
 import io.venation.message.MessageHandler;
 import io.venation.security.KeyDirectory;
@@ -100,6 +104,22 @@ final class LinkCloseTest extends CloseContract {
                 Subject.of(LinkSink.class, scene -> agents(scene, scene::owner, scene::subject))
                         .withCallback(),
                 Subject.of(LinkSite.class, LinkCloseTest::site),
+                Subject.of(Site.class, scene -> {
+                            scene.uncloseableLength = Scene.DRIVER_LENGTH; // of its own plane
+                            log(scene, scene.subject(builder(scene).start()), scene::owner);
+                        })
+                        .withCallback()
+                        .failingWith(scene ->
+                                builder(scene).listen(usedAddress(scene)).start()),
+                Subject.of(
+                                Cursor.class,
+                                scene -> log(
+                                        scene,
+                                        scene.owner(builder(scene)
+                                                .plane(plane(scene))
+                                                .start()),
+                                        scene::subject))
+                        .withCallback(),
                 Subject.of(LinkEnd.class, LinkCloseTest::ends).failingWith(LinkCloseTest::listenAtUsedPort));
     }
 
@@ -238,12 +258,34 @@ final class LinkCloseTest extends CloseContract {
         scene.thread(sink::requireOpen);
     }
 
+    private static Site.Builder builder(final Scene scene) {
+        return Site.builder(scene.folder)
+                .keys(new KeyDirectory(scene.folder.resolve("keys")))
+                .listen(FreePort.findAddress())
+                .create(true);
+    }
+
+    private static void log(final Scene scene, final Site site, final Consumer<Cursor> reading) throws IOException {
+        final Log log = site.log("orders");
+        final Cursor cursor = log.read(Position.START);
+        reading.accept(cursor);
+        final MessageHandler handler = (buffer, offset, _, _) -> {
+            scene.callback();
+            buffer.getLong(offset);
+        };
+        scene.thread(
+                () -> log.append(DATA, 0, SHORT_LENGTH).exceptionally(_ -> -1L).join(), log::status, log::end);
+        scene.thread(() -> cursor.poll(handler, Duration.ofMillis(1)), cursor::position, cursor::skip);
+        scene.thread(site::requireOpen, log::first, () -> log.read(log.end()).close());
+    }
+
+    private static String usedAddress(final Scene scene) throws IOException {
+        return "127.0.0.1:"
+                + scene.owner(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
+                        .getLocalPort();
+    }
+
     private static void listenAtUsedPort(final Scene scene) throws IOException {
-        final ServerSocket used = scene.owner(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        LinkEnd.source(
-                plane(scene),
-                new KeyDirectory(scene.folder.resolve("a")),
-                "127.0.0.1:" + used.getLocalPort(),
-                messages(scene));
+        LinkEnd.source(plane(scene), new KeyDirectory(scene.folder.resolve("a")), usedAddress(scene), messages(scene));
     }
 }

@@ -28,6 +28,9 @@ final class Scene {
         void open(Scene scene) throws Exception;
     }
 
+    /** Aeron leaves two buffers of each driver to the garbage collector. */
+    static final int DRIVER_LENGTH = 132 << 10;
+
     private static final int CALLS_BEFORE_CLOSE = 5;
     private static final int CALLS_BETWEEN_PAUSES = 200;
 
@@ -168,11 +171,11 @@ final class Scene {
         private static final long serialVersionUID = 1;
     }
 
-    /** Returns the direct memory that the subject cannot free. Aeron leaves two buffers of each driver to the garbage collector. */
+    /** Returns the direct memory that the subject cannot free. */
     long foreignLength() {
         final long driverCount = Stream.concat(owners.stream(), Stream.of(subject))
                 .filter(part -> part instanceof LatticePlane || part instanceof EmbeddedDriver)
                 .count();
-        return uncloseableLength + driverCount * (132 << 10);
+        return uncloseableLength + driverCount * DRIVER_LENGTH;
     }
 }
