@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Variants:",
-            "  embedded  a writer and its site in one process",
+            "  embedded  appends to the log of a site in the same process",
             "  service   a writer in its own process, beside `link run`",
             "  kafka     Kafka's Java client with acks=all, at `link run --kafka`",
             "  postgres  an INSERT over JDBC, with a synchronous standby over TLS",

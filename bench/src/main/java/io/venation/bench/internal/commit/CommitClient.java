@@ -1,16 +1,13 @@
 package io.venation.bench.internal.commit;
 
-import io.venation.aeron.LatticePlane;
 import io.venation.bench.internal.measure.Check;
 import io.venation.bench.internal.message.Lines;
 import io.venation.bench.internal.message.Requests;
 import io.venation.bench.internal.wan.EmulatedLine.Site;
-import io.venation.link.LinkEnd;
-import io.venation.link.LinkSite;
+import io.venation.log.Log;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -32,8 +29,8 @@ final class CommitClient {
         final String address = args[3];
         final Path journal = CommitSites.journal(folder, site, variant);
         final Path copy = CommitSites.journal(folder, Site.B, variant);
-        try (LatticePlane plane = variant == Variant.EMBEDDED ? LatticePlane.launch() : null;
-                LinkEnd link = plane == null ? null : embed(plane, site, folder, address)) {
+        try (io.venation.log.Site embedded = variant == Variant.EMBEDDED ? embed(site, folder, address) : null) {
+            final Log log = embedded == null ? null : embedded.log(variant.toString());
             if (site == Site.B) {
                 if (variant == Variant.FLOOR) {
                     Floor.follow(journal, socketAddress(address));
@@ -41,11 +38,9 @@ final class CommitClient {
                 Requests.serve(request -> request);
                 return;
             }
-            if (link != null) {
-                link.awaitCaughtUp(Duration.ofMinutes(1));
-            }
             try (Committer committer = switch (variant) {
-                case EMBEDDED, SERVICE -> LinkCommitter.ofWriter(journal, copy);
+                case EMBEDDED -> LinkCommitter.ofLog(log, copy);
+                case SERVICE -> LinkCommitter.ofWriter(journal, copy);
                 case KAFKA -> LinkCommitter.ofKafka(address, copy);
                 case POSTGRES -> new PostgresCommitter(address, folder.resolve(Postgres.PASSWORD_FILE));
                 case FLOOR -> new Floor(journal, socketAddress(address));
@@ -56,15 +51,15 @@ final class CommitClient {
         }
     }
 
-    private static LinkEnd embed(final LatticePlane plane, final Site site, final Path folder, final String address)
+    private static io.venation.log.Site embed(final Site site, final Path folder, final String address)
             throws IOException {
-        final LinkSite.Options options = LinkSite.Options.of(CommitSites.journal(folder, site, Variant.EMBEDDED));
-        return LinkEnd.site(
-                plane,
-                CommitSites.keys(folder, site),
-                address,
-                List.of(CommitSites.other(site).name()),
-                site == Site.A ? options.creating() : options);
+        return io.venation.log.Site.builder(
+                        CommitSites.journal(folder, site, Variant.EMBEDDED).getParent())
+                .keys(CommitSites.keys(folder, site))
+                .listen(address)
+                .peer(CommitSites.other(site).name())
+                .create(site == Site.A)
+                .start();
     }
 
     private static InetSocketAddress socketAddress(final String address) {

@@ -76,8 +76,10 @@ public final class CommitSites implements AutoCloseable {
         return new KeyDirectory(folder.resolve("keys-" + site), new char[0]);
     }
 
+    /** An embedded site runs all journals of its home, so it has its own. */
     static Path journal(final Path folder, final Site site, final Variant variant) {
-        return folder.resolve(site.name()).resolve(variant.toString());
+        final Path home = folder.resolve(site.name());
+        return (variant == Variant.EMBEDDED ? home.resolve("application") : home).resolve(variant.toString());
     }
 
     @SuppressWarnings("EnumOrdinal") // any order gives different ports

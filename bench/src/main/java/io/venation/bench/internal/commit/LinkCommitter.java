@@ -5,6 +5,7 @@ import io.venation.journal.Retention;
 import io.venation.link.Acknowledgement;
 import io.venation.link.LinkMessageReader;
 import io.venation.link.LinkMessageWriter;
+import io.venation.log.Log;
 import io.venation.seal.ResultCode;
 import java.io.Closeable;
 import java.io.IOException;
@@ -30,6 +31,11 @@ final class LinkCommitter implements Committer {
         this.copy = copy;
         this.client = client;
         this.input = input;
+    }
+
+    /** All clients share one log. */
+    static LinkCommitter ofLog(final Log log, final Path copy) {
+        return new LinkCommitter(copy, message -> log.append(message).get(), () -> {});
     }
 
     /** All clients share one writer. */
