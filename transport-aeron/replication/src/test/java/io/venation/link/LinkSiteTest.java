@@ -82,9 +82,12 @@ final class LinkSiteTest {
             throws Exception {
         // begin site
         final LinkSite.Options options = LinkSite.Options.of(directory).creating(); // at one site only
+        final boolean isNew = !JournalDirectory.hasJournal(directory);
         try (LatticePlane plane = LatticePlane.launch();
                 LinkEnd site = LinkEnd.site(plane, keys, address, List.of("site-b"), options)) {
-            site.awaitCaughtUp(Duration.ofMinutes(1)); // the journal exists now
+            if (isNew) { // only the first start needs the peer
+                site.awaitCaughtUp(Duration.ofMinutes(1));
+            }
             application.run(directory);
         }
         // end
@@ -144,6 +147,11 @@ final class LinkSiteTest {
             promote(ordersA, false);
             await(() -> read(ordersB).equals(List.of("after -1", "after 0", "after 1")));
         });
+        runSite(
+                keysA,
+                addressA,
+                ordersA,
+                directory -> assertEquals(3, read(directory).size())); // B is down
         ShownExamples.assertShown(getClass(), "site", "docs/guides/link.md");
         ShownExamples.assertShown(getClass(), "promote", "docs/operating/failover.md");
     }

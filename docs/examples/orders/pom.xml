@@ -4,7 +4,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>example</groupId>
-  <artifactId>standby</artifactId>
+  <artifactId>orders</artifactId>
   <version>1</version>
 
   <properties>
@@ -80,7 +80,7 @@
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>example.Standby</mainClass>
+                  <mainClass>example.OrderService</mainClass>
                   <manifestEntries>
                     <Add-Opens>java.base/jdk.internal.misc java.base/sun.nio.ch java.base/java.lang.reflect</Add-Opens>
                     <Add-Exports>java.base/jdk.internal.ref</Add-Exports>
@@ -108,8 +108,11 @@
               <arguments>
                 <!-- optional: with `native`, the run fails if the jar lacks the C kernels -->
                 <argument>-Dvenation.kernel=${kernel}</argument>
-                <argument>-jar</argument>
+                <argument>--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED</argument>
+                <argument>--enable-native-access=ALL-UNNAMED</argument>
+                <argument>-cp</argument>
                 <argument>${project.build.directory}/${project.build.finalName}.jar</argument>
+                <argument>example.Drill</argument>
               </arguments>
             </configuration>
           </execution>
