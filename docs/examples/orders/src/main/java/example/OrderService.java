@@ -5,7 +5,7 @@ import io.venation.log.*;
 import io.venation.message.MessageHandler;
 import io.venation.security.KeyDirectory;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.net.*;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +24,8 @@ public final class OrderService {
     void main(final String[] args) throws IOException, InterruptedException {
         final KeyDirectory keys = new KeyDirectory(Path.of(args[0], "keys"));
         final Site.Builder builder = Site.builder(Path.of(args[0])).keys(keys).listen(args[1]).peer(args[2]);
-        final HttpServer http = HttpServer.create(new InetSocketAddress("127.0.0.1", Integer.parseInt(args[3])), 0);
+        final int port = Integer.parseInt(args[3]);
+        final HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         try (Site site = builder.create(args.length > 4).rewind(true).start()) {
             final Log log = site.log("orders");
             log.onRole(role -> term = new Term(role, new ConcurrentHashMap<>()));

@@ -82,7 +82,7 @@ final class MissingFlagTest {
 
         void main(final String[] args) throws Exception {
             final List<String> names = new ArrayList<>();
-            for (final String entry : CLASS_PATH.split(File.pathSeparator)) {
+            for (final String entry : CLASS_PATH.split(File.pathSeparator, -1)) {
                 final Path path = Path.of(entry);
                 urls.add(path.toUri().toURL());
                 if (Files.exists(path) && !entry.contains("test-classes")) {

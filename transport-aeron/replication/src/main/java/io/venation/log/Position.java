@@ -152,14 +152,17 @@ public final class Position {
 
     /** Returns 45 bytes for {@link #of(byte[])}. */
     public byte[] toBytes() {
-        final ByteBuffer buffer = newBuffer()
+        final byte[] bytes = new byte[LENGTH];
+        final ByteBuffer buffer = ByteBuffer.wrap(bytes)
+                .order(ByteOrder.LITTLE_ENDIAN)
                 .putLong(number)
                 .put((byte) VERSION)
                 .putLong(stream)
                 .putLong(epochNumber)
                 .putLong(epochId.getMostSignificantBits())
                 .putLong(epochId.getLeastSignificantBits());
-        return buffer.putInt(checksum(buffer.array())).array();
+        buffer.putInt(checksum(bytes));
+        return bytes;
     }
 
     /** Returns a text for {@link #parse}: the number, a dot, and 50 of the characters {@code A-Z a-z 0-9 _ -}. */

@@ -285,6 +285,7 @@ final class ReplicatedLogTest extends Sites {
     }
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // the test checks both the task and the future that it returns
     void shouldLimitWhatWaitsForAnAbsentSiteAndDoubtItAtTheClose() throws Exception {
         prepare();
         final Site site = start("a", "b");
