@@ -54,6 +54,8 @@ public final class Cursor implements AutoCloseable {
     private long end;
 
     private MessageHandler handler;
+    /** Whether the last poll has ended because its handler has thrown. */
+    private boolean isRejected;
     /** Null lets the reader log. */
     private Consumer<GapNote> gapHandler;
 
@@ -81,7 +83,7 @@ public final class Cursor implements AutoCloseable {
     /**
      * Delivers the next messages. If there are none, it sleeps until one arrives.
      *
-     * @param handler receives them. If it throws, the poll rethrows, and the next one continues after that message.
+     * @param handler receives them. If it throws, the poll rethrows. The next one delivers that message again, unless you {@link #skip()} it.
      * @param limit   the largest number of messages, ≥ 1.
      * @param timeout of the sleep.
      * @return the number of messages, 0 if the time is over, or {@link #CLOSED}.
@@ -105,8 +107,13 @@ public final class Cursor implements AutoCloseable {
         }
         try {
             this.handler = handler;
+            isRejected = false;
             return await(limit, deadlineNs);
         } finally {
+            if (isRejected) {
+                next--;
+                closeReader();
+            }
             leave();
         }
     }
@@ -210,7 +217,9 @@ public final class Cursor implements AutoCloseable {
             return Action.ABORT;
         }
         next = header.number() + 1;
+        isRejected = true;
         handler.onMessage(buffer, offset, length, header);
+        isRejected = false;
         return Action.CONTINUE;
     }
 
@@ -241,8 +250,8 @@ public final class Cursor implements AutoCloseable {
     }
 
     /**
-     * Gives up the messages that the last poll could not read, because they are deleted, damaged or too long. It does nothing after another
-     * result.
+     * Gives up the messages that the last poll could not read, because they are deleted, damaged or too long, or the message for which
+     * its handler has thrown. It does nothing after another result.
      *
      * @return the new position. It is unchanged if the log has no later message yet.
      * @throws IOException           if the disk fails.
@@ -253,7 +262,10 @@ public final class Cursor implements AutoCloseable {
             throw new IllegalStateException("the cursor is closed");
         }
         try {
-            if (openReader()) {
+            if (isRejected) {
+                isRejected = false;
+                next++;
+            } else if (openReader()) {
                 next = reader.skip();
             }
             return position();

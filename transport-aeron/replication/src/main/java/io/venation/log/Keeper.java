@@ -12,8 +12,10 @@ import io.venation.journal.internal.Watermark;
 import io.venation.journal.internal.control.ControlSignal;
 import io.venation.link.LinkEnd;
 import io.venation.link.internal.read.MessageSearch;
+import io.venation.store.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -76,6 +78,8 @@ final class Keeper implements AutoCloseable {
     private long checkedNs = openedNs;
     private long workedNs = System.nanoTime();
     private long progress;
+    /** Of the first journal that this log has seen, or null. */
+    private UUID streamId;
 
     Keeper(final Path directory, final Settings settings, final LinkEnd link) {
         this.directory = directory;
@@ -219,6 +223,13 @@ final class Keeper implements AutoCloseable {
         }
         if (control == null && JournalDirectory.hasJournal(directory)) {
             final JournalControl opened = JournalControl.open(directory);
+            streamId = streamId == null ? opened.header().streamId() : streamId;
+            if (!streamId.equals(opened.header().streamId())) { // it would give the acknowledged numbers again
+                opened.close();
+                throw new StoreException(
+                        directory,
+                        "was deleted or replaced, and now has another stream. Restore it, or start the site again to use the new stream");
+            }
             opened.signal().add(listener);
             opened.set(Gauge.WANTS_WATERMARK, 1);
             control = opened;

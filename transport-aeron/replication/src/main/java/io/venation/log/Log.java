@@ -52,6 +52,9 @@ import org.agrona.concurrent.SystemEpochClock;
  * <p>Any thread. After the close of the site, an append fails, and the methods that need the journal throw an {@link IllegalStateException}.
  */
 public final class Log {
+    /** The site needs so long to give up on a silent original, or to find out why a promotion fails. */
+    private static final long PROMOTION_NS = TimeUnit.SECONDS.toNanos(20);
+
     final Path directory;
     final Settings settings;
     final Keeper keeper;
@@ -271,11 +274,18 @@ public final class Log {
      *
      * @param name of the snapshot's owner, see {@link LinkConsumer#requireName}.
      * @throws RewoundException if a failover has removed messages before the position.
-     * @throws IOException      if this site does not have the stream yet, or the disk fails.
+     * @throws IOException      if this site does not have the stream yet, has deleted the message at the position, or the disk fails.
      */
     public synchronized void keepFrom(final String name, final Position position) throws IOException {
         final JournalControl control = requireJournal();
         check(position, control);
+        final long first = first().number();
+        if (position.number() < first) {
+            throw new StoreException(
+                    directory,
+                    "the retention has deleted the messages before " + first + ", so it cannot keep those from "
+                            + position.number());
+        }
         try (LinkConsumer consumer = LinkConsumer.open(directory, name)) {
             consumer.moveTo(position.number());
         }
@@ -300,7 +310,7 @@ public final class Log {
     /**
      * Makes this site the original, even if the present one is unreachable. The messages that only that site has are given up.
      *
-     * @return what the failover is known to give up, or an empty text.
+     * @return what the failover is known to give up, or an empty text. A silent site can have further messages.
      * @throws IOException          if the disk fails, or the site's timeout is over.
      * @throws InterruptedException if the thread is interrupted. The failover can still happen.
      */
@@ -310,7 +320,8 @@ public final class Log {
 
     private String promote(final boolean isForced) throws IOException, InterruptedException {
         requireJournal();
-        final String missing = LinkSite.promote(directory, isForced, Duration.ofNanos(settings.timeoutNs()));
+        final String missing =
+                LinkSite.promote(directory, isForced, Duration.ofNanos(Math.max(PROMOTION_NS, settings.timeoutNs())));
         keeper.awaitTurn();
         return missing;
     }

@@ -115,7 +115,7 @@ public final class Site implements AutoCloseable {
      * @throws IllegalStateException    if the site is closed.
      */
     public Log log(final String name) throws IOException {
-        final Log log = find(name);
+        final Log log = find(Objects.requireNonNull(name, "name"));
         try {
             log.keeper.awaitTurn();
         } catch (final InterruptedException _) { // only the role is late
@@ -247,7 +247,7 @@ public final class Site implements AutoCloseable {
          * @throws IllegalArgumentException if the text is neither.
          */
         public Builder keep(final String value) {
-            final Retention parsed = RetentionText.parse(value);
+            final Retention parsed = RetentionText.parse(Objects.requireNonNull(value, "keep"));
             if (parsed == null || RetentionText.AMBIGUOUS.matcher(value).matches()) {
                 throw new IllegalArgumentException("keep='" + PrintableText.of(value) + "': " + RetentionText.RULE);
             }
@@ -271,13 +271,13 @@ public final class Site implements AutoCloseable {
         }
 
         /**
-         * Sets how long an append waits for room, and then for its acknowledgement. It also limits the wait for a promotion, and that of a cursor
-         * for a repair. The default is 30 s.
+         * Sets how long an append waits for room, and then for its acknowledgement. It also limits the wait of a cursor for a repair, and that
+         * for a promotion, which gets at least 20 s. The default is 30 s.
          *
          * @throws IllegalArgumentException if it is shorter than 10 ms.
          */
         public Builder timeout(final Duration value) {
-            if (value.compareTo(Duration.ofMillis(10)) < 0) {
+            if (Objects.requireNonNull(value, "timeout").compareTo(Duration.ofMillis(10)) < 0) {
                 throw new IllegalArgumentException("timeout=" + value + ": must be at least 10 ms");
             }
             timeoutNs = Settings.toNanos(value);

@@ -17,6 +17,7 @@ import io.venation.link.LinkMessageWriter;
 import io.venation.message.MessageAttributes;
 import io.venation.message.MessageAttributes.Header;
 import io.venation.receipt.Suite;
+import io.venation.transfer.Turns;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -182,13 +183,27 @@ final class LogTest extends Sites {
     }
 
     @Test
-    void shouldContinueAfterTheMessageWhoseHandlerHasThrown() throws Exception {
+    void shouldRepeatTheMessageWhoseHandlerHasThrownUntilItIsSkipped() throws Exception {
         final Log log = start("a").log("orders");
-        append(log, "bad", "good");
+        append(log, "retried", "bad", "good");
         final Cursor cursor = log.read(Position.START);
         assertThrows(UnsupportedOperationException.class, () -> cursor.poll(into(List.of()), PATIENCE));
-        assertEquals(1, cursor.position().number());
+        assertEquals(0, cursor.position().number());
+        assertEquals(List.of("retried"), take(cursor, 1));
+        assertThrows(UnsupportedOperationException.class, () -> cursor.poll(into(List.of()), PATIENCE));
+        assertEquals(2, cursor.skip().number());
+        assertEquals(2, cursor.skip().number());
         assertEquals(List.of("good"), rest(cursor));
+    }
+
+    @Test
+    void shouldNotGiveANumberAgainAfterItsJournalWasDeleted() throws Exception {
+        final Log log = start("a").log("orders");
+        append(log, "one");
+        Files.move(log.directory(), folder.resolve("moved"));
+        Turns.until(() -> log.keeper.phase() instanceof Keeper.Refusing(String reason, Throwable _)
+                && reason.contains("another stream"));
+        assertContains("another stream", failure(NotStoredException.class, log.append(bytes("two"))));
     }
 
     @Test
@@ -262,6 +277,8 @@ final class LogTest extends Sites {
             Thread.sleep(5);
         }
         assertEquals("order 20", take(log.read(snapshot), 1).getFirst());
+
+        assertContains("deleted", assertThrows(IOException.class, () -> log.keepFrom("late", Position.START)));
 
         final Cursor cursor = log.read(Position.START);
         assertContains("not kept", assertThrows(IOException.class, () -> rest(cursor)));

@@ -175,7 +175,7 @@ public final class Promotion implements AutoCloseable {
     public void continueAlone() throws IOException {
         if (!Watermark.isAlone(
                 control.update(state -> state.watermark = state.isWritable() ? Watermark.ALL : state.watermark))) {
-            throw new StoreException(directory, "is no longer the original. See: venation link status " + directory);
+            throw new StoreException(directory, "is not the original. See: venation link status " + directory);
         }
     }
 

@@ -106,7 +106,9 @@ final class SiteStream implements AutoCloseable {
             PrivateFiles.claim(directory, StoreFiles.PLAIN::forceDirectory);
         }
         if (SiteLocks.isHeld(directory, SiteLocks.RUN)) {
-            throw new StoreException(directory, "has a running `venation link run` already. End that process first");
+            throw new StoreException(
+                    directory,
+                    "has a running `venation link run` already, or an application's site. End that one first");
         }
         decide(site.env.clock().nanoTime());
     }
