@@ -6,10 +6,10 @@ import io.venation.journal.JournalControl;
 import io.venation.journal.RetentionHold;
 import io.venation.journal.internal.SiteState;
 import io.venation.journal.internal.Watermark;
+import io.venation.link.Acknowledgement;
 import io.venation.link.LinkConsumer;
 import io.venation.link.LinkEnd;
 import io.venation.link.LinkMessageReader;
-import io.venation.link.LinkSite;
 import io.venation.link.StreamStatus;
 import io.venation.link.internal.read.MessageSearch;
 import io.venation.link.internal.scrub.Verification;
@@ -30,6 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.SystemEpochClock;
 
@@ -310,8 +312,8 @@ public final class Log {
     /**
      * Makes this site the original, even if the present one is unreachable. The messages that only that site has are given up.
      *
-     * @return what the failover is known to give up, or an empty text. A silent site can have further messages.
-     * @throws IOException          if the disk fails, or the site's timeout is over.
+     * @return one line for the messages that are known to be given up, and one for each warning, such as a site that has not answered.
+     * @throws IOException          if the disk fails, the site is closed meanwhile, or its timeout is over.
      * @throws InterruptedException if the thread is interrupted. The failover can still happen.
      */
     public String failOver() throws IOException, InterruptedException {
@@ -320,20 +322,30 @@ public final class Log {
 
     private String promote(final boolean isForced) throws IOException, InterruptedException {
         requireJournal();
-        final String missing =
-                LinkSite.promote(directory, isForced, Duration.ofNanos(Math.max(PROMOTION_NS, settings.timeoutNs())));
+        final Promotion.Result result;
+        try (Promotion promotion = new Promotion(directory, isForced, Kernels.select(), SystemEpochClock.INSTANCE)) {
+            promotion.requireService();
+            result = promotion.await(Duration.ofNanos(Math.max(PROMOTION_NS, settings.timeoutNs())));
+        }
         keeper.awaitTurn();
-        return missing;
+        return Stream.concat(Stream.of(result.missing()), result.warnings().stream())
+                .filter(line -> !line.isEmpty())
+                .collect(Collectors.joining("\n"));
     }
 
     /**
      * Lets this original acknowledge each message that is on its own disk, until another site has caught up. Meanwhile, the loss of this
-     * site loses such messages. It does not weaken an acknowledgement that the {@link Site.Builder} has set.
+     * site loses such messages.
      *
+     * @throws IllegalStateException if the {@link Site.Builder} has set an acknowledgement that needs other sites. It never becomes weaker.
      * @throws IOException          if this site is not the original, or the disk fails.
      * @throws InterruptedException if the thread is interrupted.
      */
     public void continueAlone() throws IOException, InterruptedException {
+        if (!settings.followsAlone() && settings.acknowledgement() instanceof Acknowledgement.Replicated) {
+            throw new IllegalStateException(
+                    directory + ": cannot continue alone, because the builder's acknowledgement needs another site");
+        }
         requireJournal();
         try (Promotion promotion = new Promotion(directory, false, Kernels.select(), SystemEpochClock.INSTANCE)) {
             promotion.continueAlone();

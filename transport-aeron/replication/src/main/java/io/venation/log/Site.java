@@ -6,11 +6,11 @@ import io.venation.frame.PrintableText;
 import io.venation.internal.PrivateFiles;
 import io.venation.journal.JournalDirectory;
 import io.venation.journal.Retention;
-import io.venation.journal.internal.control.ControlMap;
 import io.venation.link.Acknowledgement;
 import io.venation.link.Compression;
 import io.venation.link.LinkEnd;
 import io.venation.link.LinkSite;
+import io.venation.link.internal.JournalSearch;
 import io.venation.link.internal.RetentionText;
 import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.security.KeyDirectory;
@@ -88,15 +88,7 @@ public final class Site implements AutoCloseable {
     private void findJournals() throws IOException {
         Files.createDirectories(home);
         try (Stream<Path> entries = Files.list(home)) {
-            entries.filter(Site::isJournal).forEach(directories::add);
-        }
-    }
-
-    private static boolean isJournal(final Path directory) {
-        try {
-            return JournalDirectory.hasJournal(directory);
-        } catch (final IOException _) { // the application can keep its own files in the home
-            return Files.exists(directory.resolve(ControlMap.NAME));
+            entries.filter(JournalSearch::isJournal).forEach(directories::add);
         }
     }
 
@@ -256,7 +248,7 @@ public final class Site implements AutoCloseable {
         }
 
         /**
-         * Sets what an acknowledged message survives, even after {@link Log#continueAlone()}. By default, it is on the disks of this site and
+         * Sets what an acknowledged message survives. {@link Log#continueAlone()} cannot weaken this. By default, it is on the disks of this site and
          * of one other, or of this site alone if it has no peer.
          */
         public Builder acknowledge(final Acknowledgement value) {

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.venation.aeron.LatticePlane;
 import io.venation.aeron.internal.idle.LineLoad;
 import io.venation.internal.Timers;
+import io.venation.journal.JournalControl;
 import io.venation.journal.Retention;
 import io.venation.journal.internal.FrameLocation;
 import io.venation.link.Acknowledgement;
@@ -161,7 +162,7 @@ final class ReplicatedLogTest extends Sites {
     @Test
     void shouldStartWithoutAPeerAndTakeOver() throws Exception {
         prepare();
-        final Log log = start("b", "a").log("orders");
+        final Log log = start(builder("b", "a").timeout(Duration.ofSeconds(5))).log("orders");
         final BlockingQueue<Role> roles = new LinkedBlockingQueue<>();
         log.onRole(roles::add);
         assertEquals(new Role(false, Position.START), roles.take());
@@ -169,7 +170,8 @@ final class ReplicatedLogTest extends Sites {
         assertContains("not the original", failure(NotStoredException.class, log.append(bytes("refused"))));
         assertEquals(StreamStatus.Role.COPY, log.status().role());
 
-        log.failOver();
+        final String warnings = log.failOver();
+        assertTrue(warnings.contains("no answer from a"), warnings);
         assertEquals(new Role(true, log.end()), roles.take());
         assertEquals(2, log.end().number());
         final CompletableFuture<Long> waiting = log.append(bytes("three"));
@@ -186,9 +188,23 @@ final class ReplicatedLogTest extends Sites {
                         .acknowledge(new Acknowledgement.Replicated(1))
                         .timeout(SHORT))
                 .log("orders");
-        log.continueAlone();
+        assertThrows(IllegalStateException.class, log::continueAlone);
         awaitOriginal(log);
         failure(InDoubtException.class, log.append(bytes("three")));
+        assertEquals(List.of("one", "two"), rest(log.read(Position.START)));
+    }
+
+    @Test
+    void shouldNotTakeOverAfterItsSiteIsClosed() throws Exception {
+        prepare();
+        final Site site = start("b", "a");
+        final Log log = site.log("orders");
+        final FutureTask<String> failover = blocked(log::failOver);
+        site.close();
+        assertContains("has stopped", assertThrows(ExecutionException.class, failover::get));
+        try (JournalControl control = JournalControl.open(log.directory())) {
+            assertTrue(control.isCopy());
+        }
     }
 
     @Test

@@ -15,11 +15,15 @@ import io.venation.store.StoreLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.EpochClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes a site the original. If a {@link Site} runs on the journal, this class stores a request in the state, and the site carries it
@@ -36,8 +40,12 @@ public final class Promotion implements AutoCloseable {
      */
     public record Result(Epoch epoch, boolean isChanged, String missing, List<String> warnings) {}
 
+    private static final Logger LOGGER = LoggerFactory.getLogger("io.venation.link.LinkSite");
+
     /** A service that was started together with the command takes its lock within this time. */
     private static final long START_MS = 5_000;
+
+    private static final long POLL_MS = 5;
 
     /** After a switchover, the former original follows within this time. */
     private static final long FOLLOW_MS = 5_000;
@@ -53,6 +61,7 @@ public final class Promotion implements AutoCloseable {
     /** Whether an original must enter a new epoch, to give up lost frames or to outrank a rival. */
     private final boolean renews;
 
+    private boolean needsService;
     private StoreLock lock;
     /** What the journal lacked at the start. A service of release 0.2.0 records no outcome. */
     private final String missing;
@@ -130,6 +139,11 @@ public final class Promotion implements AutoCloseable {
                 .max(Comparator.comparingLong(PeerStatus::heardMs))
                 .orElse(source);
         if (!SiteLocks.isHeld(directory, SiteLocks.RUN)) {
+            if (needsService) {
+                throw new StoreException(
+                        directory,
+                        "is not promoted, because its site has stopped. The original can have handed over, so start the site, and repeat the promotion");
+            }
             if (isForced
                     && Files.exists(directory.resolve(SiteLocks.RUN))
                     && Math.abs(clock.time() - startMs) < START_MS) {
@@ -148,6 +162,28 @@ public final class Promotion implements AutoCloseable {
             throw new StoreException(directory, "is not promoted: " + state.request.answer());
         }
         return null;
+    }
+
+    /** Refuses a take-over without a running site, which would ask no other site. */
+    public void requireService() {
+        needsService = true;
+    }
+
+    /** Polls until there is a result, and logs its warnings. */
+    public Result await(final Duration timeout) throws IOException, InterruptedException {
+        final long startNs = System.nanoTime();
+        Result result = poll();
+        for (; result == null; result = poll()) {
+            if (System.nanoTime() - startNs >= TimeUnit.NANOSECONDS.convert(timeout)) {
+                throw new StoreException(
+                        directory,
+                        "is not promoted after " + timeout.toMillis()
+                                + " ms. The original can have handed over, so repeat the promotion");
+            }
+            Thread.sleep(POLL_MS);
+        }
+        result.warnings().forEach(warning -> LOGGER.warn("{}: {}", directory, warning));
+        return result;
     }
 
     /**

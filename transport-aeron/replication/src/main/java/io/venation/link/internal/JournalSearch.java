@@ -1,0 +1,40 @@
+package io.venation.link.internal;
+
+import io.venation.journal.JournalDirectory;
+import io.venation.journal.internal.control.ControlMap;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Finds streams in a directory that can also contain other files. */
+public final class JournalSearch {
+    private JournalSearch() {}
+
+    /** Returns whether a directory has a journal, even one that cannot be opened. */
+    public static boolean isJournal(final Path directory) {
+        try {
+            return JournalDirectory.hasJournal(directory);
+        } catch (final IOException _) {
+            return Files.exists(directory.resolve(ControlMap.NAME));
+        }
+    }
+
+    /** Returns whether {@code --all-in} takes a subdirectory with this name for a stream. */
+    public static boolean isStreamName(final String name) {
+        return !name.startsWith(".") && !name.equals("lost+found");
+    }
+
+    /** Returns the subdirectories that {@code --all-in} runs, in the order of their names. */
+    public static List<Path> allIn(final Path parent) throws IOException {
+        try (Stream<Path> paths = Files.list(parent)) {
+            return paths.filter(path -> isStreamName(path.getFileName().toString()) && Files.isDirectory(path))
+                    .sorted()
+                    .toList();
+        } catch (final UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+}
