@@ -30,6 +30,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.peer }} is not connected to {{ $labels.instance }}. `venation link status` has the last error."
+      - alert: VenationLinkWithoutCopy
+        expr: venation_link_copies == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "No other site copies a stream of {{ $labels.instance }}. Add the stream there, and check its permissions."
       - alert: VenationLinkStalled
         expr: venation_link_stalled == 1
         for: 1m

@@ -1,7 +1,10 @@
 package io.venation.cli;
 
 import io.venation.cli.internal.command.link.LinkConsumerCommand;
+import io.venation.cli.internal.command.link.LinkDeleteCommand;
+import io.venation.cli.internal.command.link.LinkForgetCommand;
 import io.venation.cli.internal.command.link.LinkGapCommand;
+import io.venation.cli.internal.command.link.LinkListCommand;
 import io.venation.cli.internal.command.link.LinkPromoteCommand;
 import io.venation.cli.internal.command.link.LinkProveCommand;
 import io.venation.cli.internal.command.link.LinkReadCommand;
@@ -12,6 +15,7 @@ import io.venation.cli.internal.command.link.LinkSourceCommand;
 import io.venation.cli.internal.command.link.LinkStatusCommand;
 import io.venation.cli.internal.command.link.LinkVerifyCommand;
 import io.venation.cli.internal.command.link.LinkWriteCommand;
+import io.venation.cli.internal.command.link.OrderCommand;
 import picocli.CommandLine.Command;
 
 /** Implements {@code venation link}, which contains the commands for streams between sites. */
@@ -21,6 +25,9 @@ import picocli.CommandLine.Command;
         subcommands = {
             LinkRunCommand.class,
             LinkPromoteCommand.class,
+            LinkListCommand.class,
+            OrderCommand.Create.class,
+            LinkDeleteCommand.class,
             LinkWriteCommand.class,
             LinkReadCommand.class,
             LinkConsumerCommand.class,
@@ -30,6 +37,9 @@ import picocli.CommandLine.Command;
             LinkStatusCommand.class,
             LinkVerifyCommand.class,
             LinkGapCommand.class,
+            OrderCommand.Rewind.class,
+            OrderCommand.Restart.class,
+            LinkForgetCommand.class,
             LinkProveCommand.class
         },
         footer = {

@@ -97,6 +97,8 @@ public record LinkMetrics(Path directory) implements Metrics.Source {
             samples.add(Metric.LINK_BEHIND_FRAMES, (double) status.behind().frames());
             samples.add(Metric.LINK_BEHIND_MESSAGES, (double) status.behind().messages());
             samples.add(Metric.LINK_BEHIND_SECONDS, status.behind().ms() / 1e3);
+        } else {
+            samples.add(Metric.LINK_COPIES, (double) status.copyCount());
         }
     }
 

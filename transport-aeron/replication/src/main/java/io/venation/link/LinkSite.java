@@ -17,7 +17,6 @@ import io.venation.link.internal.wire.LinkProtocol;
 import io.venation.security.internal.HostAddresses;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
-import io.venation.store.StoreException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,13 +25,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.SystemEpochClock;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the streams of one site, as {@code venation link run} does. It serves each journal at one port, and follows the peers for the
@@ -41,8 +38,6 @@ import org.slf4j.LoggerFactory;
  * <p>One thread drives {@link #doWork()}, which can wait for the disk. {@link LinkEnd#site} runs a site on a plane.
  */
 public final class LinkSite implements Agent, AutoCloseable {
-    private static final long POLL_MS = 5;
-
     /** Lists the directories of the streams. The last part of each is the name of its stream. */
     @FunctionalInterface
     public interface Directories {
@@ -52,6 +47,14 @@ public final class LinkSite implements Agent, AutoCloseable {
          * @throws IOException if the list is unknown. The streams then stay as they are.
          */
         List<Path> list() throws IOException;
+
+        /**
+         * Returns whether the site must refuse to start if a listed directory has other files or cannot be read. Otherwise it logs that, and
+         * runs the other streams. Return false for a directory that a search has found.
+         */
+        default boolean isRequired(final Path directory) {
+            return true;
+        }
     }
 
     /**
@@ -108,7 +111,7 @@ public final class LinkSite implements Agent, AutoCloseable {
      * Opens the journals, and starts to listen.
      *
      * @param context of the thread that drives this agent.
-     * @throws IOException              if a directory contains other files, or another site runs on it.
+     * @throws IOException              if a required directory contains other files, or another site runs on it.
      * @throws IllegalArgumentException if the name is invalid, or two streams have the same name.
      */
     public LinkSite(final SessionContext context, final Network network, final Options options) throws IOException {
@@ -121,7 +124,7 @@ public final class LinkSite implements Agent, AutoCloseable {
                 Threads.environment(context, turns),
                 new Site.Options(
                         network.name(),
-                        options.directories()::list,
+                        toInternal(options.directories()),
                         options.creates(),
                         options.rewinds(),
                         options.restarts(),
@@ -147,6 +150,20 @@ public final class LinkSite implements Agent, AutoCloseable {
             throw e;
         }
         turns.open(() -> Closing.all(server, site));
+    }
+
+    private static Site.Directories toInternal(final Directories directories) {
+        return new Site.Directories() {
+            @Override
+            public List<Path> list() throws IOException {
+                return directories.list();
+            }
+
+            @Override
+            public boolean isRequired(final Path directory) {
+                return directories.isRequired(directory);
+            }
+        };
     }
 
     /** A site recognizes its other addresses in the first report. With keys, it would refuse itself before that. */
@@ -180,23 +197,8 @@ public final class LinkSite implements Agent, AutoCloseable {
      */
     public static String promote(final Path directory, final boolean isForced, final Duration timeout)
             throws IOException, InterruptedException {
-        final long startNs = System.nanoTime();
         try (Promotion promotion = new Promotion(directory, isForced, Kernels.select(), SystemEpochClock.INSTANCE)) {
-            for (Promotion.Result result = promotion.poll(); ; result = promotion.poll()) {
-                if (result != null) {
-                    result.warnings()
-                            .forEach(warning ->
-                                    LoggerFactory.getLogger(LinkSite.class).warn("{}: {}", directory, warning));
-                    return result.missing();
-                }
-                if (System.nanoTime() - startNs >= TimeUnit.NANOSECONDS.convert(timeout)) {
-                    throw new StoreException(
-                            directory,
-                            "is not promoted after " + timeout.toMillis()
-                                    + " ms. The original can have handed over, so repeat the promotion");
-                }
-                Thread.sleep(POLL_MS);
-            }
+            return promotion.await(timeout).missing();
         }
     }
 

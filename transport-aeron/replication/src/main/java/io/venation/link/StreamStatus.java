@@ -165,6 +165,10 @@ public record StreamStatus(
             if (Watermark.isAlone(state)) {
                 warnings.add(ALONE_WARNING);
             }
+            if (state.isWritable() && state.requiredSites > 0 && sites.isEmpty()) {
+                warnings.add(
+                        "no other site copies this stream, so the writer waits. Start one with this stream, and give it the permission to read it");
+            }
             sites.forEach(site -> addWarnings(warnings, site, state));
             addConsumerWarnings(warnings, directory, control);
             if (aheadMs > CLOCK_TOLERANCE_MS) {
@@ -237,6 +241,14 @@ public record StreamStatus(
                 Locale.ROOT,
                 "the time of the stream is %,d s ahead of this clock. Times never fall, so new messages get that time until the clock reaches it. Check the clocks of the sites",
                 aheadMs / 1_000);
+    }
+
+    /** Returns how many sites copy this one: they are connected, or have confirmed frames in this epoch. */
+    public long copyCount() {
+        return sites.stream()
+                .filter(site -> site.relation() == Relation.SINK
+                        && (site.durable() > 0 || site.connection().state() != SiteStatus.State.UNREACHABLE))
+                .count();
     }
 
     /** Returns whether a writer can start here: this site is the original, and has the end of its journal. */

@@ -6,18 +6,24 @@ import io.venation.codec.session.FailureCode;
 import io.venation.security.DatagramKeys;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * The connection to one process at another node, as its sessions see it. They continue while the TLS connection is lost,
  * and end when the other node may no longer connect. Thread-safe.
  */
 final class NodeConnection extends PeerConnection {
+    private static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final AtomicLong socketTag = new AtomicLong();
     private final EarlyRequests earlyRequests = new EarlyRequests();
 
     private volatile boolean hasEnded;
+    /** When the server has last refused to replace a connection that it has closed, or null. */
+    private volatile Long closedNs;
     /** Reason for the end, or null if a process has closed the connection. Written before the keys are removed. */
     private volatile SessionException failure;
 
@@ -54,6 +60,17 @@ final class NodeConnection extends PeerConnection {
                 : new SessionException(isTemporary ? FailureCode.INTERRUPTED : FailureCode.FAILED, reason);
         super.onEnd(reason, isTemporary);
         hasEnded = true;
+    }
+
+    @Override
+    public void onClosedByPeer(final long nowNs) {
+        closedNs = nowNs;
+    }
+
+    /** Returns whether the server has closed the TCP connection after a time, and its last datagrams have had time to arrive. */
+    boolean isClosedSince(final long startNs, final NanoClock clock) {
+        final Long timeNs = closedNs;
+        return timeNs != null && timeNs - startNs > 0 && clock.nanoTime() - timeNs >= LATE_NS;
     }
 
     /** Returns the setting of the other process, or null if it has no paths. */

@@ -77,6 +77,7 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     private final String peerName;
     private State state = State.CONNECT;
     private long activeNs;
+    private long openedNs;
     /** Will be sent to the peer. */
     private SessionException unreported;
 
@@ -235,6 +236,17 @@ public abstract sealed class Session implements ControlReader.Consumer permits C
     final void opened() {
         state = State.OPEN;
         progressed();
+        openedNs = activeNs;
+    }
+
+    /**
+     * Returns whether the server has closed its TCP connection during this session and has accepted no new one, as after a kill. The
+     * session continues, because a firewall can do that too. A protocol that resumes cheaply can end it, instead of waiting for a timeout.
+     *
+     * @return false without keys, and at a server.
+     */
+    public final boolean isConnectionClosed() {
+        return connection != null && state == State.OPEN && connection.isClosedSince(openedNs, context.clock());
     }
 
     /**

@@ -191,6 +191,16 @@ final class LinkPathTest extends LinkSites {
     }
 
     @Test
+    void shouldEndASessionWithoutATimeoutIfItsSourceVanishes() throws Exception {
+        startSource(TcpFallback.AUTO);
+        startSink("sink", TcpFallback.AUTO);
+        replicate();
+        gateway.close();
+        Turns.until(() -> logged("connecting again") > 0, agents.toArray(Agent[]::new));
+        assertEquals(1, logged("is gone"), sinkLog::toString);
+    }
+
+    @Test
     void shouldServeSeveralClientsBehindOneAddress() throws Exception {
         startSource(TcpFallback.NEVER);
         startSink("sink", TcpFallback.AUTO);

@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
  * {@code owners:DIR} or {@code hard-links:DIR}. A directory with spaces is printed in double quotes.
  *
  * @param kind   of the request.
- * @param object a directory for the kinds with DIR, the name of a stream for {@link Kind#READ}, a stream id for {@link
- *               Kind#PUBLISH}, otherwise empty.
+ * @param object a directory for the kinds with DIR, the name of a stream for {@link Kind#READ} and {@link Kind#PROMOTE}, or {@code *} for all
+ *               streams; a stream id for {@link Kind#PUBLISH}, otherwise empty.
  */
 public record Permission(Kind kind, String object) {
     /** Kinds of requests. */
@@ -54,13 +54,19 @@ public record Permission(Kind kind, String object) {
         }
 
         private boolean hasObject() {
-            return hasDirectory() || this == READ || this == PROMOTE || this == PUBLISH;
+            return hasDirectory() || hasStream() || this == PUBLISH;
+        }
+
+        private boolean hasStream() {
+            return this == READ || this == PROMOTE;
         }
 
         private boolean hasDirectory() {
             return this == SEND || this == DELETE || this == OWNERS || this == HARD_LINKS;
         }
     }
+
+    private static final String ALL_STREAMS = "*";
 
     /** Spaces and commas separate the entries of the file. */
     private static final Pattern OBJECT = Pattern.compile("[^\\s,\\p{Cntrl}]+");
@@ -84,7 +90,8 @@ public record Permission(Kind kind, String object) {
                             "must be " + kind.text
                                     + ": and an absolute path without commas, and not with both spaces and quotes";
                         case READ, PROMOTE ->
-                            "must be " + kind.text + ": and the name of a stream without spaces and commas";
+                            "must be " + kind.text
+                                    + ": and the name of a stream without spaces and commas, or * for all";
                         case PUBLISH -> "must be publish: and a stream id, for example publish:10";
                         default -> "must be " + kind.text;
                     });
@@ -147,7 +154,7 @@ public record Permission(Kind kind, String object) {
                         ? Path.of(requestObject)
                                 .normalize()
                                 .startsWith(Path.of(object).normalize())
-                        : object.equals(requestObject));
+                        : object.equals(requestObject) || (kind.hasStream() && object.equals(ALL_STREAMS)));
     }
 
     @Override

@@ -77,6 +77,8 @@ public final class SecureClient implements AutoCloseable {
 
     /** The end of the last connection, or the start of the first attempt. */
     private long lostNs;
+    /** Whether the other end has closed the last connection. */
+    private boolean isClosedByPeer;
 
     /** The next pause is shorter. */
     private long pauseLimitNs = INTERVAL_NS;
@@ -247,7 +249,14 @@ public final class SecureClient implements AutoCloseable {
         isConnected = true;
         pauseLimitNs = INTERVAL_NS;
         connected.open(handler, greeting);
-        throw new RefusalException(name + " " + connected.input().readEnd(handler));
+        final String reason;
+        try {
+            reason = connected.input().readEnd(handler);
+        } catch (final IOException e) {
+            isClosedByPeer = !attempt.isClosed();
+            throw e;
+        }
+        throw new RefusalException(name + " " + reason);
     }
 
     private SecureConnection authenticate(final Socket attempt) throws IOException {
@@ -306,6 +315,9 @@ public final class SecureClient implements AutoCloseable {
             if (removal == null && !isClosed) { // otherwise the handler receives the reason at once
                 handler.onLost();
             }
+        } else if (isClosedByPeer && handler instanceof final TunnelEnd end) {
+            isClosedByPeer = false;
+            end.onClosedByPeer(nowNs);
         }
         if (removal != null) {
             return removal;

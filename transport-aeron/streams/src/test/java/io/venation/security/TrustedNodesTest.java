@@ -120,6 +120,11 @@ class TrustedNodesTest {
         "read:orders, read:orders, true",
         "read:orders, read:orders2, false",
         "store-read, store-read, true",
+        "read:*, read:orders, true",
+        "promote:*, promote:orders, true",
+        "read:*, promote:orders, false",
+        "read:orders, read:*, false",
+        "read:ord*, read:orders, false",
         "store-read, store-write, false",
         "store-write, store-read, false"
     })

@@ -53,7 +53,7 @@ public enum Alert {
                     case NO_ORIGINAL ->
                         " is a copy too, and neither site reaches an original. If it is lost or has lost its directory, run `venation link promote --force` at one site";
                     case OVERTAKEN ->
-                        " has deleted the next frames of this site. To continue without them, start the link here with --restart";
+                        " has deleted the next frames of this site. To continue without them, run `venation link restart` here, or start the link with --restart";
                     case GAP_WAITS ->
                         " has deleted the next frames of this site, and another peer can still have them. Connect that peer. If it is lost or in a drill, start the link here without it as a --peer";
                     case DUPLICATE ->
@@ -62,7 +62,7 @@ public enum Alert {
                         " lacks earlier frames that still wait for their acknowledgement, so it does not count. Connect the other sites, or give that site a new directory while this one runs";
                     case OTHER_STREAM -> " has another stream with this name. Give one of the sites a new directory";
                     case NEEDS_REWIND ->
-                        " has taken the stream over, and lacks frames of this site. To move them to a separate journal and follow, start the link here with --rewind";
+                        " has taken the stream over, and lacks frames of this site. To move them to a separate journal and follow, run `venation link rewind` here, or start the link with --rewind";
                 };
     }
 }

@@ -41,6 +41,9 @@ public interface TunnelEnd {
      */
     void onDatagrams(DirectBuffer message, int offset, int length) throws IOException;
 
+    /** Reports to a client that the other end has closed the connection and accepts no new one, as after a kill. */
+    default void onClosedByPeer(final long nowNs) {}
+
     /** Returns whether the streams of at least one end use the connection. */
     boolean carriesStreams();
 

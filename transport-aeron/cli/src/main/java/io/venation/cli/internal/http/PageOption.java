@@ -38,7 +38,7 @@ public final class PageOption {
             paramLabel = "HOST:PORT",
             converter = HostPort.Converter.class,
             description =
-                    "Also offer /metrics at this address, for Prometheus on another machine, and for a link /original, for a load balancer. Anyone who reaches the address can read them.")
+                    "Also offer /metrics at this address, for Prometheus on another machine, and for a link /original, /live and /ready, for a load balancer. Anyone who reaches the address can read them.")
     private HostPort metrics;
 
     @Option(

@@ -30,12 +30,14 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.SystemNanoClock;
 
 /**
  * Shows the status of a command to this machine: a page at {@code /}, JSON at {@code /status}, and text for Prometheus at
  * {@code /metrics}. It changes nothing. The hosts below {@code localhost} belong to the {@link Gateway}. The server rejects
  * requests for other host names, because a foreign page could otherwise read the status under a name that leads to this machine
- * (DNS rebinding). A second server can offer {@code /metrics} and a link's {@code /original} at any address.
+ * (DNS rebinding). A second server can offer {@code /metrics} and a link's {@code /original}, {@code /live} and {@code /ready} at any address.
  */
 public final class PageServer implements AutoCloseable {
     public static final int DEFAULT_PORT = 40_980;
@@ -92,6 +94,9 @@ public final class PageServer implements AutoCloseable {
     private final Content content;
     private final Metrics metrics;
     private final List<HttpServer> servers = new ArrayList<>();
+    /** Null until the link has started. */
+    private volatile AgentHealth health;
+
     /** 0 if there is no page. */
     private volatile int port;
 
@@ -176,6 +181,12 @@ public final class PageServer implements AutoCloseable {
         servers.add(server);
     }
 
+    /** Returns an agent that runs the agent of a link, and lets {@code /live} and {@code /ready} follow it. */
+    public Agent watch(final Agent link) {
+        health = new AgentHealth(link, SystemNanoClock.INSTANCE);
+        return health;
+    }
+
     /** Returns the URL of the page. */
     public String address() {
         return "http://127.0.0.1:" + port + "/";
@@ -212,6 +223,12 @@ public final class PageServer implements AutoCloseable {
                 final boolean isOriginal =
                         content.isOriginal().test(path.substring(Math.min(path.length(), ORIGINAL.length() + 1)));
                 send(exchange, isOriginal ? OK : UNAVAILABLE, isOriginal ? "write here" : "do not write here");
+            } else if (content.isOriginal() != null && "/live".equals(path)) {
+                final boolean isLive = health == null || health.isLive();
+                send(exchange, isLive ? OK : UNAVAILABLE, isLive ? "live" : "the link hangs");
+            } else if (content.isOriginal() != null && "/ready".equals(path)) {
+                final boolean isReady = health != null && health.isReady();
+                send(exchange, isReady ? OK : UNAVAILABLE, isReady ? "ready" : "the link starts, hangs or ends");
             } else if (isLocal && "/status".equals(path)) {
                 sendContent(exchange, "application/json; charset=utf-8", status().getBytes(UTF_8));
             } else if (isLocal && "/".equals(path)) {
@@ -223,7 +240,7 @@ public final class PageServer implements AutoCloseable {
                         exchange,
                         NOT_FOUND,
                         (isLocal ? "there are only /, /status and /metrics" : "there is only /metrics")
-                                + (content.isOriginal() == null ? "" : ", and " + ORIGINAL));
+                                + (content.isOriginal() == null ? "" : ", and /live, /ready and " + ORIGINAL));
             }
         } catch (final RuntimeException e) { // the text can contain paths
             send(exchange, UNAVAILABLE, "the status cannot be read" + (isLocal ? ": " + e.getMessage() : ""));

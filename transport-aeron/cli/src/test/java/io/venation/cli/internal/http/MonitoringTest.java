@@ -62,6 +62,7 @@ final class MonitoringTest {
             Map.entry("VenationLinkSitesDisagree", List.of("venation_link_peer_alert", "1+0x30")),
             Map.entry("VenationLinkRoleUnsettled", List.of("role=\"superseded\"", "1+0x30")),
             Map.entry("VenationLinkSiteInOldEpoch", List.of("venation_link_peer_in_epoch", "0+0x30")),
+            Map.entry("VenationLinkWithoutCopy", List.of("venation_link_copies", "0+0x30")),
             Map.entry("VenationLinkAlone", List.of("venation_link_alone", "1+0x30")),
             Map.entry("VenationLinkSiteOutdated", List.of("venation_link_peer_outdated", "1+0x30")),
             Map.entry("VenationLinkDeletesUnreplicated", List.of("venation_link_unreplicated_deleted", "0+0x25 1+0x4")),

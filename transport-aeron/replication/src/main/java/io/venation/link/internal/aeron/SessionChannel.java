@@ -116,6 +116,9 @@ public final class SessionChannel extends SessionFrames implements Channel {
 
     @Override
     public int await(final long limitNs, final String fault) {
+        if (session.isConnectionClosed()) {
+            throw session.gone();
+        }
         return session.await(limitNs, fault);
     }
 

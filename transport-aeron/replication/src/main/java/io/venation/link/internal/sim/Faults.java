@@ -20,7 +20,7 @@ final class Faults {
         damage = new Damage(world, world.any(world.hosts));
         meanMs = world.random.nextInt(2_000, 10_000);
         for (final LinkFault kind : LinkFault.values()) {
-            if (!kind.isOperation()) {
+            if (!kind.isOperation() && !kind.isHabit()) {
                 dueMs.put(kind, world.soon(meanMs));
             }
         }

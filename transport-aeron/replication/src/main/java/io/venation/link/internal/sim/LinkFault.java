@@ -35,10 +35,19 @@ public enum LinkFault {
     /** Nothing passes in one direction for up to 30 s, often from the start of a switchover on. */
     ONE_WAY,
     /** A service is down for some seconds, while the applications continue. A promotion can race with its start. */
-    OUTAGES;
+    OUTAGES,
+    /** With keys, a sink notices at once that its source has ended, because the TCP connection closes. */
+    RESETS,
+    /** The operator runs {@code link rewind} and {@code link restart} instead of restarting a service, and forgets absent sites. */
+    COMMANDS;
+
+    /** Returns whether this kind changes how the sites and the operator react, and has no time of its own. */
+    boolean isHabit() {
+        return compareTo(RESETS) >= 0;
+    }
 
     /** Returns whether {@link Fleet} causes this kind. */
     boolean isOperation() {
-        return compareTo(SITES) >= 0;
+        return compareTo(SITES) >= 0 && !isHabit();
     }
 }

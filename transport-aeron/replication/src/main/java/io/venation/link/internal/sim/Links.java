@@ -1,5 +1,7 @@
 package io.venation.link.internal.sim;
 
+import io.venation.link.internal.site.Order;
+import io.venation.link.internal.site.Retirement;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,13 @@ final class Links {
     void maintain(final Host host, final boolean mayRewind) {
         final boolean rewinds = mayRewind && host.advises("with --rewind");
         final boolean restarts = host.restarts || host.advises("add --restart");
+        if (world.hasService && world.has(LinkFault.COMMANDS)) {
+            maintainService(host, false, false, host.restarts);
+            maintainOrder(host, Order.REWIND, rewinds);
+            maintainOrder(host, Order.RESTART, restarts && !host.restarts);
+            forgetAbsentSite(host);
+            return;
+        }
         if (world.hasService) {
             maintainService(host, mayRewind, rewinds, restarts);
             return;
@@ -44,6 +53,27 @@ final class Links {
                 host.advice.removeIf(line -> line.contains("with --rewind"));
             }
             new SinkProgram(world, host, source, rewinds, restarts).start();
+        }
+    }
+
+    private void maintainOrder(final Host host, final Order order, final boolean isWanted) {
+        final List<OrderProgram> running = host.running(OrderProgram.class).stream()
+                .filter(program -> program.order == order)
+                .toList();
+        if (!isWanted) {
+            running.forEach(Program::stop);
+        } else if (running.isEmpty() && host.holdings.reign != null) {
+            new OrderProgram(world, host, order).start();
+        }
+    }
+
+    /** The operator is often wrong, and the site returns. */
+    private void forgetAbsentSite(final Host host) {
+        final Host other = world.any(world.machines);
+        if (world.chance(10)
+                && host.holdings.reign != null
+                && other.running(ServiceProgram.class).isEmpty()) {
+            Command.run(world, host, "forget " + other, process -> Retirement.forget(process.directory, other.name));
         }
     }
 

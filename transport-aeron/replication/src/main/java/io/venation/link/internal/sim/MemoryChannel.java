@@ -222,10 +222,22 @@ final class MemoryChannel implements Channel {
 
     @Override
     public int await(final long limitNs, final String fault) {
+        if (isReset()) {
+            throw gone();
+        }
         if (program.host.nanoTime() - activeNs > limitNs) {
             throw new SessionException(FailureCode.INTERRUPTED, peer() + " " + fault);
         }
         return 0;
+    }
+
+    private boolean isReset() {
+        return world.hasKeys
+                && world.has(LinkFault.RESETS)
+                && isOpen
+                && !isServer
+                && other.program.isEnded()
+                && !world.network.isCut(peerHost, program.host);
     }
 
     @Override

@@ -80,6 +80,7 @@ final class World implements AutoCloseable {
             LongStream.range(0, 3).forEach(id -> producers.add(new Producer(this, id)));
         }
         plan = new SplittableRandom(seed + 211_000);
+        final SplittableRandom habits = new SplittableRandom(seed + 307_000);
         final boolean mayOperate = plans(60);
         for (final LinkFault kind : LinkFault.values()) {
             final int percent = switch (kind) {
@@ -89,7 +90,10 @@ final class World implements AutoCloseable {
                 case FAILOVER, DAMAGE -> 70;
                 default -> 50;
             };
-            if ((kind.isOperation() ? plans(percent) && mayOperate : chance(percent)) && possible.contains(kind)) {
+            final boolean isDrawn = kind.isHabit()
+                    ? habits.nextInt(100) < percent
+                    : kind.isOperation() ? plans(percent) && mayOperate : chance(percent);
+            if (isDrawn && possible.contains(kind)) {
                 faults.add(kind);
             }
         }

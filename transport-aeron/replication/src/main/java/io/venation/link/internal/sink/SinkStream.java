@@ -25,6 +25,7 @@ import io.venation.seal.FrameVerifier;
 import io.venation.session.SessionException;
 import io.venation.store.StoreException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
@@ -80,6 +81,7 @@ public final class SinkStream implements AutoCloseable {
 
     private boolean deduplicates;
     private boolean mayRewind;
+    private boolean requiresDirectory;
 
     /** Decides whether the journal may enter the epoch of a source. */
     private Predicate<FollowReply> admits = _ -> true;
@@ -136,6 +138,9 @@ public final class SinkStream implements AutoCloseable {
     }
 
     void create(final SegmentHeader header) throws IOException {
+        if (requiresDirectory && !Files.isDirectory(directory)) {
+            throw new StoreException(directory, "was deleted");
+        }
         use(FrameJournal.create(directory, header, env.newKernels(), env.epochClock(), true));
         peers.own.establish(() -> newId);
     }
@@ -394,9 +399,14 @@ public final class SinkStream implements AutoCloseable {
         mayRewind = false;
     }
 
-    /** Permits one more rewind. */
-    public void allowRewind() {
-        mayRewind = true;
+    /** Permits one more rewind, or none. */
+    public void allowRewind(final boolean value) {
+        mayRewind = value;
+    }
+
+    /** Lets the sink create a journal only in a directory that exists, because the operator can delete a stream. */
+    public void requireDirectory() {
+        requiresDirectory = true;
     }
 
     /** Ends the attempts to copy this stream. Returns the exception to throw. */

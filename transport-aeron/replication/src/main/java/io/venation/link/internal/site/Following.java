@@ -65,7 +65,7 @@ final class Following {
 
     private boolean restarts() {
         return stream.served != null
-                && (stream.site.options.restarts() || SinkStream.hasLostAllFrames(stream.served.control));
+                && (stream.allows(Order.RESTART) || SinkStream.hasLostAllFrames(stream.served.control));
     }
 
     private long end() {
@@ -97,9 +97,7 @@ final class Following {
         }
         if (copy != null) {
             copy.allowGapAt(afterGap == null ? -1 : end());
-            if (stream.site.options.rewinds()) {
-                copy.allowRewind();
-            }
+            copy.allowRewind(stream.allows(Order.REWIND));
         }
     }
 
@@ -109,7 +107,7 @@ final class Following {
                 .add(
                         new SinkStream.Options(
                                 stream.name,
-                                options.rewinds(),
+                                stream.allows(Order.REWIND),
                                 stream.directory,
                                 options.name(),
                                 false,
@@ -119,6 +117,7 @@ final class Following {
                         false);
         followed = link;
         copy.heals(heals);
+        copy.requireDirectory();
         copy.admits(reply -> stream.served == null
                 || new SourceChoice(stream, stream.served.control.state(), -1)
                         .admits(link, reply.lineage(), reply.site(), reply.isOriginal()));
@@ -206,6 +205,11 @@ final class Following {
             stream.served.peers.named(followed.peer()).alert(Alert.NEEDS_REWIND);
         }
         stop();
+    }
+
+    /** Tries the peers that were given up again, without a pause. */
+    void retry() {
+        refusals.clear();
     }
 
     /** Releases the journal, so that it can take another role. */

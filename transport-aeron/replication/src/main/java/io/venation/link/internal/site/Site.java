@@ -33,6 +33,11 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     @FunctionalInterface
     public interface Directories {
         List<Path> list() throws IOException;
+
+        /** Returns whether the site must not start if it cannot use a directory. */
+        default boolean isRequired(final Path directory) {
+            return true;
+        }
     }
 
     /** A site to which this one connects. The name is for the user. */
@@ -53,7 +58,15 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
             boolean restarts,
             Retention retention,
             int segmentFrames,
-            Consumer<String> log) {}
+            Consumer<String> log) {
+        boolean allows(final Order order) {
+            return switch (order) {
+                case CREATE -> creates;
+                case REWIND -> rewinds;
+                case RESTART -> restarts;
+            };
+        }
+    }
 
     /** The connection to a peer. */
     record Link(String name, Sink sink) {
@@ -83,7 +96,7 @@ public final class Site implements ReportExchange.Reporter, AutoCloseable {
     /**
      * Opens the journals that exist.
      *
-     * @throws IOException if a directory contains other files, or another site runs on it.
+     * @throws IOException if a required directory contains other files, or another site runs on it.
      */
     public Site(final Environment env, final Options options, final List<Peer> peers) throws IOException {
         this.env = env;

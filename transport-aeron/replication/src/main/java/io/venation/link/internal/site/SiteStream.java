@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -58,6 +59,9 @@ final class SiteStream implements AutoCloseable {
     private final Succession succession = new Succession(this);
 
     private final Set<String> logged = new HashSet<>();
+    /** The orders for which a command waits. */
+    private final Set<Order> orders = EnumSet.noneOf(Order.class);
+
     private StoreLock lock;
     private List<Object> lockKeys;
 
@@ -102,7 +106,7 @@ final class SiteStream implements AutoCloseable {
 
     /** Throws for a mistake of the user. The site outlasts other errors, because its other streams must run. */
     void openAtStart() throws IOException {
-        if (!JournalDirectory.hasJournal(directory)) {
+        if (site.options.directories().isRequired(directory) && !JournalDirectory.hasJournal(directory)) {
             PrivateFiles.claim(directory, StoreFiles.PLAIN::forceDirectory);
         }
         if (SiteLocks.isHeld(directory, SiteLocks.RUN)) {
@@ -123,9 +127,13 @@ final class SiteStream implements AutoCloseable {
         }
         dueNs = nowNs + CHECK_NS;
         try {
-            if (open()) {
+            final boolean hasJournal = open();
+            readOrders();
+            if (hasJournal) {
                 takeRole(nowNs);
-            } else if (following.link() == null && site.options.creates() && mayCreate()) {
+            } else if (!claim()) {
+                following.stop();
+            } else if (following.link() == null && allows(Order.CREATE) && mayCreate()) {
                 FrameJournal.create(
                                 directory,
                                 Originals.newHeader(site.options.segmentFrames()),
@@ -136,11 +144,10 @@ final class SiteStream implements AutoCloseable {
                 log("created the stream, because no peer has it");
                 open();
             } else {
-                claim();
                 following.decide(null, nowNs);
             }
             if (served == null) {
-                publish(site.options.creates() ? Report.Kind.CREATING : Report.Kind.NOTHING, null, true, "");
+                publish(allows(Order.CREATE) ? Report.Kind.CREATING : Report.Kind.NOTHING, null, true, "");
             } else {
                 describe("");
             }
@@ -155,6 +162,21 @@ final class SiteStream implements AutoCloseable {
                 describe(FileCommitter.reason(cause));
             }
         }
+    }
+
+    private void readOrders() throws IOException {
+        for (final Order order : Order.values()) {
+            if ((order == Order.CREATE) != (served == null) || !order.isGiven(directory)) {
+                orders.remove(order);
+            } else if (orders.add(order)) {
+                logged.clear();
+                following.retry();
+            }
+        }
+    }
+
+    boolean allows(final Order order) {
+        return site.options.allows(order) || orders.contains(order);
     }
 
     private boolean isChanged(final SiteState state) {
@@ -251,19 +273,22 @@ final class SiteStream implements AutoCloseable {
         claim();
     }
 
-    /** Shows that this site runs the stream. A writer then creates no second original in an empty directory. */
-    private void claim() throws IOException {
+    /**
+     * Shows that this site runs the stream. A writer then creates no second original in an empty directory. Only this method creates a missing
+     * directory.
+     *
+     * @return false if the operator has just removed the stream.
+     */
+    private boolean claim() throws IOException {
         if (lock == null || lockKeys == null || !lockKeys.equals(SiteLocks.keys(directory))) {
             CloseHelper.quietClose(lock);
             lock = null;
-            if (site.options
-                    .directories()
-                    .list()
-                    .contains(directory)) { // the operator can have just removed the stream
+            if (site.options.directories().list().contains(directory)) {
                 lock = SiteLocks.takeForService(directory);
                 lockKeys = SiteLocks.keys(directory);
             }
         }
+        return lock != null;
     }
 
     /** A full disk can refuse the files. An original still hands over then, and a copy reports the error when it follows. */
@@ -373,7 +398,7 @@ final class SiteStream implements AutoCloseable {
         final Report next = new Report(
                 site.options.name(),
                 kind,
-                site.options.rewinds(),
+                allows(Order.REWIND),
                 journal,
                 succession.request(),
                 handover.refused(),

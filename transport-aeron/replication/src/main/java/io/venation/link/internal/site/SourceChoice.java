@@ -178,7 +178,7 @@ final class SourceChoice {
 
     /** In a conflict, {@code --rewind} names the loser. An original yields only if its rival does not, and a copy only if its original does. */
     private boolean yieldsTo(final Site.Link link) {
-        if (!stream.site.options.rewinds()) {
+        if (!stream.allows(Order.REWIND)) {
             return false;
         }
         final UUID own =

@@ -110,7 +110,8 @@ final class LinkSimulationTest {
                 610_342_896_708_009_564L
             })
     void shouldKeepGuaranteesInRareRunsWithAllFaults(final long seed) {
-        assertNull(run(seed).failure());
+        assertNull(LinkSimulation.run(seed, EnumSet.range(LinkFault.KILLS, LinkFault.OUTAGES), null)
+                .failure());
     }
 
     @Test

@@ -10,8 +10,8 @@ import java.lang.classfile.ClassFile;
 import java.lang.classfile.CodeBuilder;
 import java.lang.classfile.MethodModel;
 import java.lang.reflect.Constructor;
+import java.util.EnumSet;
 import java.util.PrimitiveIterator;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -30,7 +30,8 @@ final class PlantedBug extends ClassLoader {
     record Runs() implements LongFunction<String> {
         @Override
         public String apply(final long seed) {
-            return LinkSimulation.run(seed, Set.of(LinkFault.values()), null).failure();
+            return LinkSimulation.run(seed, EnumSet.range(LinkFault.KILLS, LinkFault.OUTAGES), null)
+                    .failure();
         }
     }
 
@@ -43,7 +44,7 @@ final class PlantedBug extends ClassLoader {
     }
 
     private static boolean hasAll(final long seed, final LinkFault... kinds) {
-        try (World world = new World(seed, Set.of(LinkFault.values()), null)) {
+        try (World world = new World(seed, EnumSet.range(LinkFault.KILLS, LinkFault.OUTAGES), null)) {
             return Stream.of(kinds).allMatch(world::has);
         }
     }

@@ -24,7 +24,6 @@ import io.venation.session.NodeConnections;
 import io.venation.session.SessionContext;
 import io.venation.session.SessionEndpoint;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -89,12 +87,13 @@ public final class LinkRunCommand extends StorageCommand {
     @Option(
             names = "--rewind",
             description =
-                    "If a peer has taken a stream over and lacks frames of this site, move them to the journal DIR/tail-N, and follow the peer.")
+                    "If a peer has taken a stream over and lacks frames of this site, move them to the journal DIR/tail-N, and follow the peer. `link rewind` does that for one stream.")
     private boolean rewinds;
 
     @Option(
             names = "--restart",
-            description = "If the peers no longer have the next frames, continue with the first that they have.")
+            description =
+                    "If the peers no longer have the next frames, continue with the first that they have. `link restart` does that for one stream.")
     private boolean restarts;
 
     @Option(
@@ -126,21 +125,7 @@ public final class LinkRunCommand extends StorageCommand {
     @Mixin
     private KafkaOption kafka;
 
-    private List<Path> streams() throws IOException {
-        if (parent == null) {
-            return directories;
-        }
-        try (Stream<Path> paths = Files.list(parent)) {
-            return Stream.concat(
-                            directories.stream(),
-                            paths.filter(path -> Files.isDirectory(path)
-                                            && !path.getFileName().toString().matches("\\..*|lost\\+found"))
-                                    .sorted())
-                    .toList();
-        }
-    }
-
-    private PageServer openPage(final CounterMetrics counters) throws IOException {
+    private PageServer openPage(final SiteDirectories streams, final CounterMetrics counters) throws IOException {
         if (parent == null) {
             return pageOption.openLink(
                     directories,
@@ -150,7 +135,8 @@ public final class LinkRunCommand extends StorageCommand {
         return pageOption.openLinks(
                 () -> {
                     final Map<String, Path> byName = new LinkedHashMap<>();
-                    streams().forEach(directory -> byName.putIfAbsent(LinkSource.streamName(directory), directory));
+                    streams.list()
+                            .forEach(directory -> byName.putIfAbsent(LinkSource.streamName(directory), directory));
                     return byName;
                 },
                 parent,
@@ -173,25 +159,26 @@ public final class LinkRunCommand extends StorageCommand {
                             .of(address.node()));
         }
         final SessionEndpoint endpoint = listen.toListen();
-        final List<Path> first = streams();
+        final SiteDirectories streams = new SiteDirectories(directories, parent);
+        final List<Path> first = streams.list();
         final String ownName = name != null
                 ? name
                 : endpoint.address().getAddress().isAnyLocalAddress()
                         ? LinkSinkCommand.hostName() + ":" + listen.port()
                         : listen.text();
-        final KafkaOptions kafkaOptions = kafka.options(this::streams, !peers.isEmpty(), console()::error);
+        final KafkaOptions kafkaOptions = kafka.options(streams, !peers.isEmpty(), console()::error);
         Signals.defer();
         try (EmbeddedDriver driver = EmbeddedDriver.launch(line.options(), EmbeddedDriver.LOCAL_SILENCE_NS);
                 NodeConnections nodes = network.connections(driver, keys);
-                PageServer page = openPage(new CounterMetrics(driver.aeron()));
+                PageServer page = openPage(streams, new CounterMetrics(driver.aeron()));
                 LinkSite site = new LinkSite(
                         SessionContext.of(driver.aeron(), kernels(), nodes).counted(),
                         new LinkSite.Network(
                                 ownName, endpoint, sources, mtu.bytes(), driver::lineStatus, console()::error),
-                        new LinkSite.Options(this::streams, creates, rewinds, restarts, keep.retention()));
+                        new LinkSite.Options(streams, creates, rewinds, restarts, keep.retention()));
                 KafkaEndpoint _ = kafka.open(kafkaOptions)) {
             return ServeRunner.run(
-                    site,
+                    page.watch(site),
                     driver.newIdleStrategy(),
                     console(),
                     "running " + (first.size() == 1 ? first.getFirst() : first.size() + " streams") + " at "

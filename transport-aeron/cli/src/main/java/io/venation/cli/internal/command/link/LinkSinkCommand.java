@@ -165,7 +165,7 @@ public final class LinkSinkCommand extends StorageCommand {
                 NodeConnections nodes = network.connections(driver, keys);
                 PageServer page = pageOption.openLink(directories, names, new CounterMetrics(driver.aeron()))) {
             return ServeRunner.run(
-                    new LinkSink(
+                    page.watch(new LinkSink(
                             SessionContext.of(driver.aeron(), kernels(), nodes).counted(),
                             () -> SessionEndpoint.to(
                                             address.host(),
@@ -174,7 +174,7 @@ public final class LinkSinkCommand extends StorageCommand {
                                             Long.MAX_VALUE,
                                             receivePort.port())
                                     .of(address.node()),
-                            copies(names)),
+                            copies(names))),
                     driver.newIdleStrategy(),
                     console(),
                     "copying " + address.text() + " to "

@@ -81,7 +81,7 @@ public final class LinkSourceCommand extends StorageCommand {
                         directories.stream().map(LinkSource::streamName).toList(),
                         new CounterMetrics(driver.aeron()))) {
             return ServeRunner.run(
-                    new LinkSource(
+                    page.watch(new LinkSource(
                             SessionContext.of(driver.aeron(), kernels(), nodes).counted(),
                             endpoint,
                             directories.stream()
@@ -91,7 +91,7 @@ public final class LinkSourceCommand extends StorageCommand {
                                             mtu.bytes(),
                                             driver::lineStatus,
                                             console()::error))
-                                    .toList()),
+                                    .toList())),
                     driver.newIdleStrategy(),
                     console(),
                     "sending " + (directories.size() == 1 ? directories.getFirst() : directories.size() + " streams")

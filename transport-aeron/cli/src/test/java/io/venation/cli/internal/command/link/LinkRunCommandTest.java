@@ -3,6 +3,7 @@ package io.venation.cli.internal.command.link;
 import static io.venation.cli.internal.command.link.JournalCommands.assertContains;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import io.venation.aeron.FreePort;
@@ -10,7 +11,13 @@ import io.venation.cli.CommandRun;
 import io.venation.cli.Forked;
 import io.venation.cli.Threaded;
 import io.venation.cli.internal.text.StatusJson;
+import io.venation.hashing.Kernels;
+import io.venation.journal.FrameJournal;
+import io.venation.journal.JournalControl;
+import io.venation.journal.SegmentHeader;
+import io.venation.journal.internal.Watermark;
 import io.venation.metrics.Metric;
+import io.venation.receipt.Suite;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -19,6 +26,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,10 +51,14 @@ final class LinkRunCommandTest {
     }
 
     private Threaded start(final String site) throws Exception {
+        return start(site, site.equals("a") ? " --create" : "");
+    }
+
+    private Threaded start(final String site, final String options) throws Exception {
         final boolean isFirst = site.equals("a");
         return Threaded.start(("link run --all-in " + folder.resolve(site) + " --listen " + addresses.get(site)
                         + " --peer " + addresses.get(isFirst ? "b" : "a") + " --page 0 --metrics " + monitors.get(site)
-                        + (isFirst ? " --create" : ""))
+                        + options)
                 .split(" "));
     }
 
@@ -96,6 +110,9 @@ final class LinkRunCommandTest {
             add("a", "prices");
             second.waitFor(() -> code("a", "/original/prices") == 200);
             assertEquals(503, code("a", "/original"));
+            assertEquals(200, code("b", "/original"), "an empty stream at the other site does not count");
+            new JournalCommands(folder.resolve("a/prices")).write(SAFE, "one");
+            assertEquals(503, code("b", "/original"));
             try (InputStream metrics = get("a", "/metrics").getInputStream()) {
                 assertContains(
                         "venation_link_role{role=\"original\",stream=\"prices\"} 1",
@@ -130,6 +147,116 @@ final class LinkRunCommandTest {
                 first.waitFor(() -> a.out("read").endsWith("four\n")
                         && List.of().equals(b.status().get("warnings")));
                 assertEquals(503, code("a", "/original"));
+            }
+        }
+    }
+
+    @Test
+    void shouldCreateListAndDeleteStreamsBesideAForeignDirectory() throws Exception {
+        final JournalCommands notes = add("a", "notes");
+        Files.writeString(notes.directory().resolve("readme"), "text");
+        final JournalCommands site = new JournalCommands(folder.resolve("a"));
+        final JournalCommands a = new JournalCommands(folder.resolve("a/orders"));
+        final JournalCommands b =
+                new JournalCommands(Files.createDirectories(folder.resolve("b")).resolve("orders"));
+        try (Threaded _ = start("a", "");
+                Threaded _ = start("b")) {
+            assertContains("this site is its original", a.out("create"));
+            assertContains("has a stream already", a.error("create"));
+            assertEquals(200, code("a", "/original"));
+            assertEquals(1, a.run(SAFE + " --timeout 1s", "one\n").exitCode());
+            assertContains("no other site copies this stream", a.out("status"));
+            assertContains("orders  original in epoch 0, 0 copies, 1 warning", site.out("list"));
+            assertContains("notes   error: ", site.out("list"));
+
+            assertContains("this site copies it", b.out("create"));
+            a.write(SAFE, "two");
+            assertEquals(1, StatusJson.sum(a.status(), Metric.LINK_COPIES));
+            assertContains("\"copies\":1", site.out("list --json").replace(" ", ""));
+            for (final String name : List.of("a", "b")) {
+                assertEquals(List.of(200, 200), List.of(code(name, "/live"), code(name, "/ready")));
+            }
+
+            assertContains("add --yes", b.error("delete"));
+            assertContains("contains no journal", notes.error("delete --yes"));
+            assertContains("contains no journal", site.error("delete --yes"));
+            assertEquals("one\ntwo\n", b.out("read"));
+            b.out("delete --yes");
+            a.out("delete --yes");
+            assertContains("does not exist", a.error("delete --yes"));
+            assertEquals(List.of("notes"), List.of(site.directory().toFile().list()));
+
+            assertContains("this site is its original", b.out("create"));
+            assertEquals("", b.out("read"));
+            assertEquals(List.of("notes"), List.of(site.directory().toFile().list()));
+            assertEquals(List.of("orders"), List.of(folder.resolve("b").toFile().list()));
+        }
+    }
+
+    @Test
+    void shouldRewindOneStreamAndForgetASiteWithoutARestart() throws Exception {
+        final List<JournalCommands> a = List.of(add("a", "orders"), add("a", "prices"));
+        final List<JournalCommands> b = List.of(add("b", "orders"), add("b", "prices"));
+        try (Threaded first = start("a");
+                Threaded _ = start("b")) {
+            first.waitFor(() -> code("a", "/original/orders") == 200 && code("a", "/original/prices") == 200);
+            a.forEach(stream -> stream.write(SAFE, "one"));
+        }
+        a.forEach(stream -> stream.write("write --lines", "lost"));
+        for (final JournalCommands stream : b) {
+            Files.delete(stream.directory().resolve("run/venation.lock"));
+            Files.delete(stream.directory().resolve("run")); // otherwise the command waits for a service
+            stream.out("promote --force");
+            stream.write("write --lines", "two");
+        }
+        final JournalCommands site = new JournalCommands(folder.resolve("b"));
+        final String forget = "forget " + addresses.get("a");
+        try (Threaded second = start("b")) {
+            try (Threaded first = start("a")) {
+                first.waitFor(() -> a.getLast().out("status").contains("venation link rewind"));
+                assertContains("follows epoch 1", a.getFirst().out("rewind"));
+                b.getFirst().write(SAFE, "three");
+                assertEquals("one\ntwo\nthree\n", a.getFirst().out("read"));
+                assertEquals("lost\n", new JournalCommands(folder.resolve("a/orders/tail-1")).out("read"));
+                assertEquals("one\nlost\n", a.getLast().out("read"));
+                assertContains("is still connected", site.error(forget));
+            }
+            b.getFirst().out("retain --up-to 1GB --site " + addresses.get("a"));
+            second.waitFor(() -> StatusJson.sum(b.getFirst().status(), Metric.LINK_CONNECTED) == 0);
+            final long watermark = watermark(b.getFirst());
+            assertContains("in 2 streams", site.out(forget));
+            assertEquals(watermark, watermark(b.getFirst()));
+            assertContains("waits for no site", b.getFirst().out("retain"));
+            assertContains("knows the site", site.error(forget));
+            assertFalse(b.getFirst().out("status").contains(addresses.get("a")));
+        }
+    }
+
+    private static long watermark(final JournalCommands stream) throws IOException {
+        try (JournalControl control = JournalControl.open(stream.directory())) {
+            return Watermark.of(control);
+        }
+    }
+
+    @Test
+    void shouldRestartAStreamThatTheRetentionHasOvertaken() throws Exception {
+        final JournalCommands a = add("a", "orders");
+        final JournalCommands b = add("b", "orders");
+        final SegmentHeader header = new SegmentHeader(UUID.randomUUID(), Suite.DEFAULT, 8, 0, SegmentHeader.NO_HEAD);
+        FrameJournal.create(a.directory(), header, Kernels.select(), SystemEpochClock.INSTANCE, false)
+                .close();
+        assertContains("no `venation link run` serves", a.error("restart"));
+        try (Threaded first = start("a", " --keep 1kB")) {
+            try (Threaded _ = start("b")) {
+                a.write(SAFE, "one");
+            }
+            IntStream.range(0, 20).forEach(i -> a.write("write --lines", "order " + i));
+            first.waitFor(() -> a.out("read").startsWith("order 15"));
+            try (Threaded second = start("b")) {
+                second.waitFor(() -> b.out("status").contains("venation link restart"));
+                assertContains("without the frames 1 to 15", b.out("restart"));
+                a.write(SAFE, "last");
+                assertEquals("last\n", b.out("read --from 21"));
             }
         }
     }

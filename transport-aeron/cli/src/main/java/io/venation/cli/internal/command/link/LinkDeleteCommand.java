@@ -1,0 +1,54 @@
+package io.venation.cli.internal.command.link;
+
+import io.venation.cli.CommandFailure;
+import io.venation.cli.Json;
+import io.venation.cli.VenationMain;
+import io.venation.cli.internal.option.StorageCommand;
+import io.venation.cli.internal.process.Signals;
+import io.venation.cli.internal.process.Terminal;
+import io.venation.frame.PrintableText;
+import io.venation.link.LinkSource;
+import io.venation.link.internal.site.Deletion;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.SystemNanoClock;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Implements {@code venation link delete}, which deletes a stream at this site. */
+@Command(
+        name = "delete",
+        description =
+                "Delete a stream at this site, with its consumers and tails. `link run --all-in` can keep running. The other sites keep the stream.",
+        footer = {"", "Example:", "  venation link delete /srv/streams/prices"})
+public final class LinkDeleteCommand extends StorageCommand {
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    @Parameters(index = "0", paramLabel = "DIR", description = "Directory of the stream.")
+    private Path directory;
+
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    private boolean yes;
+
+    @Override
+    protected int run() throws IOException {
+        final Deletion deletion = new Deletion(directory, SystemNanoClock.INSTANCE);
+        final String name = LinkSource.streamName(directory);
+        final String question = "Delete all messages of " + PrintableText.of(name) + " at this site? [y/N] ";
+        if (!yes && !Terminal.confirms(console(), question)) {
+            throw new CommandFailure("nothing was deleted. To delete the stream without a question: add --yes");
+        }
+        Signals.defer();
+        deletion.begin();
+        while (!deletion.tryFinish()) {
+            if (!Signals.pause(POLL_NS)) {
+                throw new CommandFailure(directory + ": interrupted. To free the space, run the command again");
+            }
+        }
+        console().line(json() ? Json.of(Map.of("deleted", name)) : "deleted " + name + " at this site");
+        return VenationMain.EXIT_OK;
+    }
+}

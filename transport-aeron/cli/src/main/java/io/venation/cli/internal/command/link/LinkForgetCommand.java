@@ -1,0 +1,64 @@
+package io.venation.cli.internal.command.link;
+
+import io.venation.cli.CommandFailure;
+import io.venation.cli.Json;
+import io.venation.cli.VenationMain;
+import io.venation.cli.internal.option.StorageCommand;
+import io.venation.journal.JournalControl;
+import io.venation.link.LinkSource;
+import io.venation.link.internal.JournalSearch;
+import io.venation.link.internal.site.Retirement;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Implements {@code venation link forget}, which retires another site. */
+@Command(
+        name = "forget",
+        description =
+                "Forget a site that will not return. It leaves the status and the metrics, and the retention no longer waits for it. Run the command at each remaining site.",
+        footer = {"", "Example:", "  venation link forget /srv/streams site-c"})
+public final class LinkForgetCommand extends StorageCommand {
+    @Parameters(index = "0", paramLabel = "DIR", description = "Directory of a journal, or the parent of several.")
+    private Path directory;
+
+    @Parameters(index = "1", paramLabel = "SITE", description = "Name of the site, as `link status` shows it.")
+    private String site;
+
+    @Override
+    protected int run() throws IOException {
+        final List<Path> journals = JournalSearch.isJournal(directory)
+                ? List.of(directory)
+                : JournalSearch.allIn(directory).stream()
+                        .filter(JournalSearch::isJournal)
+                        .toList();
+        for (final Path journal : journals) { // first, so that a refusal changes no stream
+            try (JournalControl control = JournalControl.open(journal)) {
+                Retirement.requireAbsent(journal, control, site);
+            }
+        }
+        final List<String> streams = new ArrayList<>();
+        for (final Path journal : journals) {
+            if (Retirement.forget(journal, site)) {
+                streams.add(LinkSource.streamName(journal));
+            }
+        }
+        if (streams.isEmpty()) {
+            throw new CommandFailure(
+                    directory + ": no stream here knows the site " + site + ". `venation link status` has the names");
+        }
+        console()
+                .line(
+                        json()
+                                ? Json.of(new TreeMap<>(Map.of("site", site, "streams", streams)))
+                                : "forgot " + site + " in "
+                                        + (streams.size() == 1 ? "1 stream" : streams.size() + " streams")
+                                        + ". Also remove it from --peer, and remove its key");
+        return VenationMain.EXIT_OK;
+    }
+}

@@ -1,0 +1,105 @@
+package io.venation.cli.internal.command.link;
+
+import io.venation.cli.Json;
+import io.venation.cli.VenationMain;
+import io.venation.cli.internal.option.StorageCommand;
+import io.venation.frame.PrintableText;
+import io.venation.journal.JournalControl;
+import io.venation.journal.JournalDirectory;
+import io.venation.link.LinkSource;
+import io.venation.link.StreamStatus;
+import io.venation.link.internal.FileErrors;
+import io.venation.link.internal.JournalSearch;
+import io.venation.link.internal.site.SiteLocks;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** Implements {@code venation link list}, which shows one line for each stream of a site. */
+@Command(
+        name = "list",
+        description = "List the streams of a site, with their roles, their copies and the number of their warnings.",
+        footer = {"", "Example:", "  venation link list /srv/streams"})
+public final class LinkListCommand extends StorageCommand {
+    @Parameters(index = "0", paramLabel = "PARENT", description = "The directory of `link run --all-in`.")
+    private Path parent;
+
+    /** The status is null if the directory has no journal, or an error. The error is null otherwise. */
+    private record Row(String name, boolean isRunning, StreamStatus status, String error) {
+        String text() {
+            if (status == null) {
+                return error == null ? "no stream yet" : "error: " + error;
+            }
+            return status.role().label().replace('_', ' ') + " in epoch " + status.epoch()
+                    + (status.role() == StreamStatus.Role.COPY
+                            ? ""
+                            : ", " + count(status.copyCount(), "copy", "copies"))
+                    + (status.warnings().isEmpty()
+                            ? ""
+                            : ", " + count(status.warnings().size(), "warning", "warnings"))
+                    + (isRunning ? "" : ", not running");
+        }
+
+        private static String count(final long count, final String one, final String many) {
+            return count + " " + (count == 1 ? one : many);
+        }
+
+        Map<String, Object> fields() {
+            final Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("name", name);
+            fields.put("running", isRunning);
+            if (status != null) {
+                fields.put("role", status.role().label());
+                fields.put("epoch", status.epoch());
+                fields.put("copies", status.copyCount());
+                fields.put("warnings", status.warnings());
+            } else if (error != null) {
+                fields.put("error", error);
+            }
+            return fields;
+        }
+    }
+
+    @Override
+    protected int run() throws IOException {
+        final List<Row> rows = new ArrayList<>();
+        for (final Path directory : JournalSearch.isJournal(parent) ? List.of(parent) : JournalSearch.allIn(parent)) {
+            rows.add(read(directory));
+        }
+        if (json()) {
+            console()
+                    .line(Json.of(
+                            Map.of("streams", rows.stream().map(Row::fields).toList())));
+        } else {
+            final int width = rows.stream()
+                    .mapToInt(row -> PrintableText.of(row.name()).length())
+                    .max()
+                    .orElse(1);
+            rows.forEach(row -> console()
+                    .line(String.format(
+                            Locale.ROOT, "%-" + width + "s  %s", PrintableText.of(row.name()), row.text())));
+        }
+        return VenationMain.EXIT_OK;
+    }
+
+    private static Row read(final Path directory) {
+        final String name = LinkSource.streamName(directory);
+        try {
+            final boolean isRunning = SiteLocks.isHeld(directory, SiteLocks.RUN);
+            if (!JournalDirectory.hasJournal(directory)) {
+                return new Row(name, isRunning, null, null);
+            }
+            try (JournalControl control = JournalControl.open(directory)) {
+                return new Row(name, isRunning, StreamStatus.of(directory, control, System.currentTimeMillis()), null);
+            }
+        } catch (final IOException e) {
+            return new Row(name, false, null, FileErrors.describe(directory, e));
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.venation.cli.internal.command.link;
+
+import io.venation.link.LinkSite;
+import io.venation.link.internal.JournalSearch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Lists the streams of {@code link run}.
+ *
+ * @param named  the directories of the command line.
+ * @param parent the value of {@code --all-in}, or null.
+ */
+record SiteDirectories(List<Path> named, Path parent) implements LinkSite.Directories {
+    @Override
+    public List<Path> list() throws IOException {
+        return parent == null
+                ? named
+                : Stream.concat(named.stream(), JournalSearch.allIn(parent).stream())
+                        .toList();
+    }
+
+    @Override
+    public boolean isRequired(final Path directory) {
+        return named.contains(directory);
+    }
+}

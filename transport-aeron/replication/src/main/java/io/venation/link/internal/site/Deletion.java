@@ -1,0 +1,96 @@
+package io.venation.link.internal.site;
+
+import io.venation.journal.JournalDirectory;
+import io.venation.link.internal.JournalSearch;
+import io.venation.store.StoreException;
+import io.venation.store.StoreFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Deletes the directory of a stream beside a running site. It first gives the directory a hidden name, so that neither the site nor a kill
+ * can leave a part of the journal behind under the name of the stream. One thread, which polls.
+ */
+public final class Deletion {
+    /** A site closes a stream within this time, unless it is suspended. */
+    private static final long RELEASE_NS = TimeUnit.SECONDS.toNanos(10);
+
+    /** A site that has the directory in its command line then creates it again within this time. */
+    private static final long RETURN_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final Path directory;
+    private final Path hidden;
+    private final NanoClock clock;
+    private long startNs;
+    private long quietNs;
+
+    /** @throws StoreException unless the directory is that of a stream, or an earlier deletion has not finished. */
+    public Deletion(final Path stream, final NanoClock clock) throws IOException {
+        this.clock = clock;
+        if (Files.isSymbolicLink(stream)) {
+            throw new StoreException(stream, "is a symbolic link. Remove it, and delete its target");
+        }
+        directory = Files.exists(stream) ? stream.toRealPath() : stream.toAbsolutePath();
+        hidden = directory.resolveSibling("." + directory.getFileName() + ".deleted");
+        if (!Files.exists(directory) && !Files.exists(hidden, LinkOption.NOFOLLOW_LINKS)) {
+            throw new StoreException(stream, "does not exist");
+        }
+        if (!JournalSearch.isJournal(directory)) {
+            try {
+                JournalDirectory.hasJournal(directory);
+            } catch (final StoreException _) {
+                throw new StoreException(stream, "contains no journal, so it is not deleted. Name one stream");
+            }
+        }
+    }
+
+    /** Takes the stream from the site, durably. */
+    public void begin() throws IOException {
+        if (Files.exists(directory)) {
+            removeHidden();
+            Files.move(directory, hidden, StandardCopyOption.ATOMIC_MOVE);
+            StoreFiles.PLAIN.forceDirectory(hidden.getParent());
+        }
+        startNs = clock.nanoTime();
+        quietNs = startNs;
+    }
+
+    /**
+     * Removes the files when the site has closed them. Returns false until then.
+     *
+     * @throws StoreException if the site has created the directory again. The files are removed nevertheless.
+     */
+    public boolean tryFinish() throws IOException {
+        final long nowNs = clock.nanoTime();
+        if (nowNs - startNs < RELEASE_NS && SiteLocks.isHeld(hidden, SiteLocks.RUN)) {
+            quietNs = nowNs + RETURN_NS;
+        }
+        if (nowNs - quietNs < 0) {
+            return false;
+        }
+        removeHidden();
+        if (Files.exists(directory)) {
+            throw new StoreException(
+                    directory,
+                    "was deleted, but a running site names this directory, and has created it again. Start that site without it, and repeat the command");
+        }
+        return true;
+    }
+
+    private void removeHidden() throws IOException {
+        if (Files.exists(hidden, LinkOption.NOFOLLOW_LINKS)) {
+            try (Stream<Path> paths = Files.walk(hidden)) {
+                for (final Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.deleteIfExists(path);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package io.venation.link.internal.site;
+
+import io.venation.internal.PrivateFiles;
+import io.venation.journal.JournalControl;
+import io.venation.journal.JournalDirectory;
+import io.venation.journal.JournalGap;
+import io.venation.journal.PeerStatus;
+import io.venation.journal.internal.Alert;
+import io.venation.journal.internal.SiteState;
+import io.venation.link.internal.wire.LinkProtocol;
+import io.venation.store.StoreException;
+import io.venation.store.StoreFiles;
+import io.venation.store.StoreLock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.NanoClock;
+
+/** Gives an {@link Order} to the site that runs on a directory, and watches the journal for the outcome. One thread, which polls. */
+public final class OrderWait implements AutoCloseable {
+    /** A site finds a new directory within this time. */
+    private static final long START_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** It connects to a peer that runs, and hears its report, within this time. */
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(20);
+
+    private final Path directory;
+    private final Order order;
+    private final NanoClock clock;
+    private final long startNs;
+
+    /** These three are null for a new stream. */
+    private JournalControl control;
+
+    private SiteState startState;
+    private List<JournalGap> startGaps;
+
+    private StoreLock lock;
+
+    /** @throws StoreException if the directory does not suit the order. */
+    public OrderWait(final Path directory, final Order order, final NanoClock clock) throws IOException {
+        this.directory = directory;
+        this.order = order;
+        this.clock = clock;
+        startNs = clock.nanoTime();
+        if (order == Order.CREATE) {
+            prepare();
+            return;
+        }
+        control = JournalControl.open(directory);
+        try {
+            startState = control.state();
+            startGaps = JournalGap.list(directory);
+        } catch (final IOException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private void prepare() throws IOException {
+        if (JournalDirectory.hasJournal(directory)) {
+            throw new StoreException(directory, "has a stream already");
+        }
+        final Path parent = directory.toAbsolutePath().normalize().getParent();
+        if (!Files.isDirectory(parent)) {
+            throw new StoreException(parent, "is not a directory. Name the one that `venation link run --all-in` has");
+        }
+        PrivateFiles.claim(directory, StoreFiles.PLAIN::forceDirectory);
+        PrivateFiles.keepOwner(directory, parent);
+    }
+
+    /**
+     * Takes the next step.
+     *
+     * @return null while it is worth waiting, and then a line for the user.
+     * @throws StoreException if no site runs on the directory, or it has not taken the step in time.
+     */
+    public String poll() throws IOException {
+        final String outcome = outcome();
+        final long elapsedNs = clock.nanoTime() - startNs;
+        if (outcome != null) {
+            return outcome;
+        }
+        if (!SiteLocks.isHeld(directory, SiteLocks.RUN)) {
+            if (elapsedNs >= START_NS) {
+                throw new StoreException(
+                        directory,
+                        "no `venation link run` serves this directory. Start it with this directory, or with --all-in and its parent");
+            }
+        } else if (lock == null) {
+            lock = order.give(directory);
+        } else if (elapsedNs >= PATIENCE_NS) {
+            throw new StoreException(directory, delay() + ". The output of `venation link run` has the details");
+        }
+        return null;
+    }
+
+    private String outcome() throws IOException {
+        if (order == Order.CREATE) {
+            if (!JournalDirectory.hasJournal(directory)) {
+                return null;
+            }
+            try (JournalControl created = JournalControl.open(directory)) {
+                return created.isCopy()
+                        ? "a peer has the stream already, so this site copies it"
+                        : "created the stream, and this site is its original";
+            }
+        }
+        control.requireInPlace();
+        if (order == Order.RESTART) {
+            return JournalGap.list(directory).stream()
+                    .filter(gap -> !startGaps.contains(gap) && control.durable() >= gap.end())
+                    .map(gap -> "this site continues without the frames " + gap.first() + " to " + (gap.end() - 1))
+                    .findFirst()
+                    .orElse(null);
+        }
+        final SiteState state = control.state();
+        return state.role().isCopy()
+                        && !state.epoch().id().equals(startState.epoch().id())
+                ? "this site follows epoch " + state.epoch().text()
+                        + ". If it had other frames, they are in the newest directory tail-N"
+                : null;
+    }
+
+    private String delay() {
+        final String alerts = control == null
+                ? ""
+                : control.peers().stream()
+                        .map(this::alertOf)
+                        .filter(text -> !text.isEmpty())
+                        .collect(Collectors.joining(". "));
+        return switch (order) {
+            case CREATE ->
+                "is not created, because a peer has not answered that it lacks the stream. Each peer must run, must give this site the permission to read the stream, and must not create it too";
+            case REWIND ->
+                "has not been rewound"
+                        + (alerts.isEmpty()
+                                ? ", because no peer with a later epoch is connected"
+                                : " yet. A rewind that has begun still finishes. " + alerts);
+            case RESTART ->
+                "has not been restarted"
+                        + (alerts.isEmpty() ? ", because no peer has deleted its next frames" : " yet. " + alerts);
+        };
+    }
+
+    private String alertOf(final PeerStatus peer) {
+        final Alert alert = peer.alert();
+        return alert == null ? "" : alert.text(peer.name(), LinkProtocol.streamName(directory));
+    }
+
+    /** Withdraws the order. */
+    @Override
+    public void close() {
+        CloseHelper.quietCloseAll(lock, control);
+    }
+}

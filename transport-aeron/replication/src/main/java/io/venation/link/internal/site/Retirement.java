@@ -1,0 +1,57 @@
+package io.venation.link.internal.site;
+
+import io.venation.frame.PrintableText;
+import io.venation.journal.JournalControl;
+import io.venation.journal.PeerStatus;
+import io.venation.journal.internal.Epoch;
+import io.venation.journal.internal.SiteState;
+import io.venation.journal.internal.Watermark;
+import io.venation.store.StoreException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Removes a site that will not return from a journal, whose service can keep running. */
+public final class Retirement {
+    private Retirement() {}
+
+    /** Throws if the site is connected. It would be known again at once. */
+    public static void requireAbsent(final Path directory, final JournalControl control, final String site)
+            throws StoreException {
+        if (control.peers().stream().anyMatch(peer -> peer.name().equals(site) && peer.isStreaming())) {
+            throw new StoreException(
+                    directory, PrintableText.of(site) + " is still connected. Stop it, or remove its key, first");
+        }
+    }
+
+    /** Removes the entry of a site, and its name from the hold of the retention. Returns false if the journal knows neither. */
+    public static boolean forget(final Path directory, final String site) throws IOException {
+        try (JournalControl control = JournalControl.open(directory)) {
+            requireAbsent(directory, control, site);
+            final List<PeerStatus> entries = control.peers().stream()
+                    .filter(peer -> peer.name().equals(site))
+                    .toList();
+            if (entries.isEmpty() && !control.state().hold.sites().contains(site)) {
+                return false;
+            }
+            final Epoch epoch = control.state().epoch();
+            final long watermark = Watermark.of(control);
+            control.update(state -> {
+                state.hold = without(state.hold, site);
+                if (state.role().leads() && state.epoch().equals(epoch)) { // consumers keep what it has confirmed
+                    state.watermark = Math.max(state.watermark, watermark);
+                }
+            });
+            entries.forEach(PeerStatus::remove);
+            control.force();
+            return true;
+        }
+    }
+
+    private static SiteState.Hold without(final SiteState.Hold hold, final String site) {
+        final List<String> sites =
+                hold.sites().stream().filter(name -> !name.equals(site)).toList();
+        return new SiteState.Hold(
+                sites, hold.consumers(), sites.isEmpty() && hold.consumers().isEmpty() ? Long.MAX_VALUE : hold.bytes());
+    }
+}
